@@ -28,7 +28,7 @@ pub fn decode_wrapped(text: &str) -> Option<Vec<u8>> {
     decode(&text.replace(['\n', '\r'], ""))
 }
 
-/// Decodes text whatever its white space and padding; bits that fill no byte are dropped.
+/// Decodes text, ignoring whitespace and padding. Trailing bits are dropped.
 pub(crate) fn decode_lenient(text: &str) -> Option<Vec<u8>> {
     let mut digits = text.replace(|c: char| c.is_ascii_whitespace() || c == '=', "");
     let length = digits.len() * 3 / 4;
@@ -55,7 +55,7 @@ mod tests {
     }
 
     #[test]
-    fn each_decoder_is_as_strict_as_it_says() {
+    fn decoders_differ_in_accepted_whitespace_and_padding() {
         let decoders = [decode, decode_wrapped, decode_lenient];
         for (text, plain, accepted) in [
             ("YR==", "a", [true, true, true]),
@@ -67,8 +67,8 @@ mod tests {
             ("YWJjY", "abc", [false, false, true]),
             ("YWJj!", "", [false, false, false]),
         ] {
-            let wanted = accepted.map(|yes| yes.then(|| plain.as_bytes().to_vec()));
-            assert_eq!(decoders.map(|decoder| decoder(text)), wanted, "{text}");
+            let expected = accepted.map(|ok| ok.then(|| plain.as_bytes().to_vec()));
+            assert_eq!(decoders.map(|decoder| decoder(text)), expected, "{text}");
         }
     }
 }

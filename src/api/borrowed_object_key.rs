@@ -5,13 +5,13 @@ use crate::kernel::Equivalent;
 use super::kind::Kind;
 use super::meta::{ObjectKey, ObjectMeta};
 
-/// Finds in a [`SharedMap`](crate::kernel::SharedMap) what the [`ObjectKey`] with these texts finds,
-/// without counting two references up and down again for each look.
+/// A borrowed [`ObjectKey`] for lookups in a [`SharedMap`](crate::kernel::SharedMap). Avoids updating two
+/// reference counts on each lookup.
 #[derive(Clone, Copy, Debug, Hash)]
 pub struct KeyRef<'a> {
     /// The namespace, or empty.
     pub namespace: &'a str,
-    /// The name.
+    /// The object's name.
     pub name: &'a str,
 }
 
@@ -32,25 +32,25 @@ impl<'a> From<&'a ObjectKey> for KeyRef<'a> {
 impl Equivalent<ObjectKey> for KeyRef<'_> {
     #[inline]
     fn equivalent(&self, key: &ObjectKey) -> bool {
-        // Equal texts are mostly one text in memory, which need not be read.
-        let same = |one: &str, two: &str| std::ptr::eq(one, two) || one == two;
+        // Equal strings usually share an allocation, so compare the pointers first.
+        let same = |left: &str, right: &str| std::ptr::eq(left, right) || left == right;
         same(self.name, &key.name) && same(self.namespace, &key.namespace)
     }
 }
 
 impl<'a> KeyRef<'a> {
-    /// The same in a map of several kinds, whose keys are a kind and an [`ObjectKey`].
+    /// Returns a lookup key for a map keyed by kind and [`ObjectKey`].
     #[inline]
     #[must_use]
     pub fn of(self, kind: Kind) -> impl Equivalent<(Kind, ObjectKey)> + std::hash::Hash + use<'a> {
-        OfKind(kind, self)
+        KindKeyRef(kind, self)
     }
 }
 
 #[derive(Hash)]
-struct OfKind<'a>(Kind, KeyRef<'a>);
+struct KindKeyRef<'a>(Kind, KeyRef<'a>);
 
-impl Equivalent<(Kind, ObjectKey)> for OfKind<'_> {
+impl Equivalent<(Kind, ObjectKey)> for KindKeyRef<'_> {
     #[inline]
     fn equivalent(&self, (kind, key): &(Kind, ObjectKey)) -> bool {
         self.0 == *kind && self.1.equivalent(key)
@@ -64,7 +64,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn it_finds_what_the_key_finds() {
+    fn borrowed_key_finds_the_same_entry_as_owned_key() {
         let mut map = SharedMap::default();
         for number in 0..500 {
             map.insert((Kind::Pod, ObjectKey::new("shop", format!("web-{number}"))), number);

@@ -1,7 +1,7 @@
 //! CertificateSigningRequest: requesting, approving and signing a client certificate.
 //!
-//! Simplified: the request and the certificate are a line that people can read, and not base64 of PEM; keys
-//! and signatures do not exist.
+//! Simplified: requests and certificates are readable text, not base64-encoded PEM. There are no keys or
+//! signatures.
 //!
 //! Source: kubernetes/api:certificates/v1/types.go.
 
@@ -11,21 +11,24 @@ use serde_json::{Value, json};
 
 use crate::kernel::Span;
 
-use super::{Kind, Object, Stored, Str, Time};
+use super::{Kind, Object, Str, Time, Unstructured};
 
-/// Who signs the certificates by which kubelets call the API server.
+#[doc(hidden)]
+pub use crate::aliases::certificate_signing_request::*;
+
+/// The signer of kubelet client certificates.
 pub const KUBELET_SIGNER: &str = "kubernetes.io/kube-apiserver-client-kubelet";
-/// A certificate holds since so long before it was signed: clocks differ.
+/// How far a certificate is backdated to tolerate clock skew.
 /// Source: kubernetes/kubernetes:pkg/controller/certificates/signer/signer.go `sign`.
 pub const BACKDATE: Span = Span::mins(5);
 /// The group of all kubelets.
 pub const NODES: Str = arcstr::literal!("system:nodes");
-/// What stands before the moment until which a certificate holds.
+/// The prefix of a certificate's expiry time.
 const NOT_AFTER: &str = ",notAfter=";
 
 /// The user name of a node's kubelet.
 #[must_use]
-pub fn user_of(node: &str) -> Str {
+pub fn node_user_name(node: &str) -> Str {
     arcstr::format!("system:node:{node}")
 }
 
@@ -33,13 +36,13 @@ fn subject(user: &str) -> String {
     format!("O={NODES},CN={user}")
 }
 
-/// What the kubelet of a node asks for.
+/// Builds the client certificate request of a node's kubelet.
 ///
 /// Source: kubernetes/kubernetes:pkg/kubelet/certificate/kubelet.go `NewKubeletClientCertificateManager`.
 #[must_use]
-pub fn request(node: &str) -> Option<Object> {
+pub fn kubelet_client_csr(node: &str) -> Option<Object> {
     let spec = json!({
-        "request": subject(&user_of(node)),
+        "request": subject(&node_user_name(node)),
         "signerName": KUBELET_SIGNER,
         "usages": ["digital signature", "client auth"],
     });
@@ -47,10 +50,10 @@ pub fn request(node: &str) -> Option<Object> {
     Object::from_json(Kind::CertificateSigningRequest, json).ok()
 }
 
-/// Writes into a new request who asks; nothing for other kinds.
+/// Records the requesting user and groups in a new CSR. Ignores other kinds.
 ///
 /// Source: kubernetes/kubernetes:pkg/registry/certificates/certificates/strategy.go `PrepareForCreate`.
-pub fn sign_request(request: &mut Arc<Stored>, (user, groups): (&Str, &[Str])) {
+pub fn set_requester(request: &mut Arc<Unstructured>, (user, groups): (&Str, &[Str])) {
     if request.kind != Kind::CertificateSigningRequest {
         return;
     }
@@ -62,12 +65,12 @@ pub fn sign_request(request: &mut Arc<Stored>, (user, groups): (&Str, &[Str])) {
     }
 }
 
-/// Whether a kubelet asks for itself: who calls is whom the certificate is for.
+/// Whether a kubelet is requesting a client certificate for its own identity.
 ///
 /// Source: kubernetes/kubernetes:pkg/controller/certificates/approver/sarapprove.go `isSelfNodeClientCert`,
 /// pkg/apis/certificates/helpers.go `IsKubeletClientCSR`.
 #[must_use]
-pub fn is_of_kubelet(request: &Stored) -> bool {
+pub fn is_self_node_client_csr(request: &Unstructured) -> bool {
     let text = |pointer: &str| request.at(pointer).and_then(Value::as_str).unwrap_or_default();
     let user = text("/spec/username");
     text("/spec/signerName") == KUBELET_SIGNER
@@ -75,23 +78,26 @@ pub fn is_of_kubelet(request: &Stored) -> bool {
         && text("/spec/request") == subject(user)
 }
 
-/// Whether somebody has said yes (`Approved`), no (`Denied`), or that it cannot be done (`Failed`).
+/// Whether the request has a true condition of type `kind`: `Approved`, `Denied` or `Failed`.
 #[must_use]
-pub fn has_condition(request: &Stored, kind: &str) -> bool {
-    let all = request.at("/status/conditions").and_then(Value::as_array);
-    all.into_iter().flatten().any(|own| own["type"] == kind && own["status"] == "True")
+pub fn has_condition(request: &Unstructured, kind: &str) -> bool {
+    let conditions = request.at("/status/conditions").and_then(Value::as_array);
+    conditions
+        .into_iter()
+        .flatten()
+        .any(|condition| condition["type"] == kind && condition["status"] == "True")
 }
 
-/// The certificate for a request that holds until `end`.
+/// Returns a certificate for the request that expires at `end`.
 #[must_use]
-pub fn signed(request: &Stored, end: Time) -> String {
+pub fn issue_certificate(request: &Unstructured, end: Time) -> String {
     let subject = request.at("/spec/request").and_then(Value::as_str).unwrap_or_default();
     format!("{subject}{NOT_AFTER}{}", end.rfc3339())
 }
 
-/// Until when the certificate holds that a request has brought; none as long as nobody has signed it.
+/// Returns the expiry time of the issued certificate, or `None` if it is not signed yet.
 #[must_use]
-pub fn end(request: &Stored) -> Option<Time> {
+pub fn certificate_expiry(request: &Unstructured) -> Option<Time> {
     let certificate = request.at("/status/certificate")?.as_str()?;
     Time::parse(certificate.split_once(NOT_AFTER)?.1)
 }

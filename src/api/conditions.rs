@@ -7,26 +7,26 @@ use crate::kernel::Few;
 
 use super::meta::{Str, Time};
 
-/// What nodes call the time at which a condition was last reported.
+/// The name of the last-report timestamp in node conditions.
 const HEARTBEAT: &str = "lastHeartbeatTime";
 
-/// Whether a condition holds.
+/// The status of a condition.
 #[derive(
     Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize,
 )]
 pub enum ConditionStatus {
-    /// It holds.
+    /// The condition is true.
     True,
-    /// It does not hold.
+    /// The condition is false.
     False,
-    /// Nobody knows at present.
+    /// The state of the condition is unknown.
     #[default]
     Unknown,
 }
 
 impl From<bool> for ConditionStatus {
-    fn from(holds: bool) -> Self {
-        if holds { ConditionStatus::True } else { ConditionStatus::False }
+    fn from(value: bool) -> Self {
+        if value { ConditionStatus::True } else { ConditionStatus::False }
     }
 }
 
@@ -37,22 +37,22 @@ impl From<bool> for ConditionStatus {
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Condition {
-    /// Which condition, as in [`super::well_known_constants`].
+    /// The condition type; see [`super::well_known_constants`].
     #[serde(rename = "type", default)]
     pub kind: Str,
-    /// Whether it holds.
+    /// The status of the condition.
     #[serde(default)]
     pub status: ConditionStatus,
     /// When `status` last changed.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub last_transition_time: Option<Time>,
-    /// When it was last reported (nodes: heartbeat; Deployments: update; Jobs: probe).
+    /// The time of the last heartbeat (Node), update (Deployment) or probe (Job).
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub last_heartbeat_time: Option<Time>,
-    /// A word for programs.
+    /// A machine-readable reason.
     #[serde(default, skip_serializing_if = "Str::is_empty")]
     pub reason: Str,
-    /// A sentence for people.
+    /// A human-readable message.
     #[serde(default, skip_serializing_if = "Str::is_empty")]
     pub message: Str,
 }
@@ -62,21 +62,28 @@ pub struct Condition {
 #[serde(transparent)]
 pub struct Conditions(pub Few<Condition>);
 
-/// Writes the conditions of a kind that calls the time of the last report otherwise.
-fn write_as<S: Serializer>(all: &Conditions, name: &str, to: S) -> Result<S::Ok, S::Error> {
-    let mut json = serde_json::to_value(all).map_err(serde::ser::Error::custom)?;
-    rename(&mut json, (HEARTBEAT, name));
-    json.serialize(to)
+/// Serializes conditions with `lastHeartbeatTime` renamed to `name`.
+fn serialize_renamed<S: Serializer>(
+    conditions: &Conditions,
+    name: &str,
+    serializer: S,
+) -> Result<S::Ok, S::Error> {
+    let mut json = serde_json::to_value(conditions).map_err(serde::ser::Error::custom)?;
+    rename_field(&mut json, (HEARTBEAT, name));
+    json.serialize(serializer)
 }
 
-/// Reads what [`write_as`] writes.
-fn read_as<'de, D: Deserializer<'de>>(name: &str, from: D) -> Result<Conditions, D::Error> {
-    let mut json = Value::deserialize(from)?;
-    rename(&mut json, (name, HEARTBEAT));
+/// The inverse of [`serialize_renamed`].
+fn deserialize_renamed<'de, D: Deserializer<'de>>(
+    name: &str,
+    deserializer: D,
+) -> Result<Conditions, D::Error> {
+    let mut json = Value::deserialize(deserializer)?;
+    rename_field(&mut json, (name, HEARTBEAT));
     Conditions::deserialize(json).map_err(serde::de::Error::custom)
 }
 
-fn rename(conditions: &mut Value, (old, new): (&str, &str)) {
+fn rename_field(conditions: &mut Value, (old, new): (&str, &str)) {
     for fields in conditions.as_array_mut().into_iter().flatten().filter_map(Value::as_object_mut) {
         if let Some(time) = fields.remove(old) {
             fields.insert(new.to_owned(), time);
@@ -84,7 +91,7 @@ fn rename(conditions: &mut Value, (old, new): (&str, &str)) {
     }
 }
 
-/// A module for `#[serde(with)]`: the JSON form of conditions whose time of report has another name.
+/// Defines a `#[serde(with)]` module for conditions with another name for `lastHeartbeatTime`.
 macro_rules! reported_at {
     ($module:ident, $name:literal) => {
         pub(crate) mod $module {
@@ -94,13 +101,13 @@ macro_rules! reported_at {
                 all: &Conditions,
                 to: S,
             ) -> Result<S::Ok, S::Error> {
-                super::write_as(all, $name, to)
+                super::serialize_renamed(all, $name, to)
             }
 
             pub(crate) fn deserialize<'de, D: Deserializer<'de>>(
                 from: D,
             ) -> Result<Conditions, D::Error> {
-                super::read_as($name, from)
+                super::deserialize_renamed($name, from)
             }
         }
     };
@@ -109,7 +116,7 @@ reported_at!(updated, "lastUpdateTime");
 reported_at!(probed, "lastProbeTime");
 
 impl Condition {
-    /// A condition without times.
+    /// Creates a condition without timestamps.
     #[must_use]
     pub fn new(kind: Str, status: impl Into<ConditionStatus>, reason: Str, message: Str) -> Self {
         Condition {
@@ -124,7 +131,7 @@ impl Condition {
 }
 
 impl Conditions {
-    /// Whether there is none.
+    /// Whether there are no conditions.
     #[must_use]
     pub fn is_empty(&self) -> bool {
         self.0.is_empty()
@@ -144,27 +151,27 @@ impl Conditions {
         self.get(kind).map(|condition| condition.status)
     }
 
-    /// Whether `kind` is there and holds.
+    /// Whether the condition `kind` is present and true.
     #[inline]
     #[must_use]
     pub fn is_true(&self, kind: &str) -> bool {
         self.status(kind) == Some(ConditionStatus::True)
     }
 
-    /// Puts `condition` in the place of its type. The transition time moves to `now` only when
-    /// the status changes. Returns whether anything but the heartbeat changed.
+    /// Adds or replaces the condition of this type. The transition time is set to `now` only if the status
+    /// changes. Returns whether anything other than the heartbeat changed.
     pub fn set(&mut self, mut condition: Condition, now: Time) -> bool {
-        match self.0.iter_mut().find(|known| known.kind == condition.kind) {
-            Some(known) => {
-                condition.last_transition_time = if known.status == condition.status {
-                    known.last_transition_time
+        match self.0.iter_mut().find(|existing| existing.kind == condition.kind) {
+            Some(existing) => {
+                condition.last_transition_time = if existing.status == condition.status {
+                    existing.last_transition_time
                 } else {
                     Some(now)
                 };
-                let changed = known.status != condition.status
-                    || known.reason != condition.reason
-                    || known.message != condition.message;
-                *known = condition;
+                let changed = existing.status != condition.status
+                    || existing.reason != condition.reason
+                    || existing.message != condition.message;
+                *existing = condition;
                 changed
             }
             None => {
@@ -175,17 +182,17 @@ impl Conditions {
         }
     }
 
-    /// Takes over every condition of `newer` by type, as a strategic merge patch does.
+    /// Merges in the conditions of `newer` by type, like a strategic merge patch.
     pub fn merge(&mut self, newer: &Conditions) {
         for condition in &newer.0 {
-            match self.0.iter_mut().find(|known| known.kind == condition.kind) {
-                Some(known) => *known = condition.clone(),
+            match self.0.iter_mut().find(|existing| existing.kind == condition.kind) {
+                Some(existing) => *existing = condition.clone(),
                 None => self.0.push(condition.clone()),
             }
         }
     }
 
-    /// Removes the condition of type `kind`; whether it was there.
+    /// Removes the condition of type `kind`. Returns whether it was present.
     pub fn remove(&mut self, kind: &str) -> bool {
         let before = self.0.len();
         self.0.retain(|condition| condition.kind != kind);

@@ -1,12 +1,12 @@
 //! Defaulting: sets unspecified fields to Kubernetes' defaults, so that all components read the
 //! same values.
 //!
-//! Many defaults already stand in the types of `api`, whose JSON form fills them in; here is what
-//! depends on other fields, and what a program that builds objects in memory left empty. Lists
-//! are copied only when something in them is missing: pods of one template keep sharing theirs.
+//! Many defaults are applied when the `api` types are deserialized. This module sets those that depend on
+//! other fields, and those missing from objects built in memory. Lists are copied only if they change, so
+//! pods of one template keep sharing them.
 //!
-//! Simplified: a template gets no default for a field that has no place in its type, such as
-//! `dnsPolicy`; its pods do.
+//! Simplified: fields that the types do not model, such as `dnsPolicy`, are defaulted on pods but not on
+//! templates.
 //! Source: kubernetes/kubernetes:pkg/apis/{core/v1,apps/v1,autoscaling/v2,discovery/v1}/defaults.go.
 
 use std::sync::{Arc, LazyLock};
@@ -16,12 +16,12 @@ use serde_json::{Map, Value};
 use super::base64;
 use super::deployment::{RollingUpdate, StrategyType};
 use super::horizontal_pod_autoscaler::{
-    Behavior, HorizontalPodAutoscalerSpec, MetricSpec, MetricTarget, ResourceMetric, ScalingPolicy,
-    ScalingRules,
+    HorizontalPodAutoscalerSpec, MetricSpec, MetricTarget, ResourceMetric, ScalingBehavior,
+    ScalingPolicy, ScalingRules,
 };
 use super::pod::Probe;
 use super::service::{ServicePort, ServiceType};
-use super::unsimulated_fields::Rest;
+use super::unsimulated_fields::RawFields;
 use super::well_known_constants::CPU;
 use super::{
     Container, Deployment, EndpointSlice, HorizontalPodAutoscaler, IntOrString, Labels, Namespace,
@@ -30,31 +30,30 @@ use super::{
 
 const TCP: Str = arcstr::literal!("TCP");
 const NONE: Str = arcstr::literal!("None");
-/// Says nothing where connections are not kept together, and is dropped there.
+/// This field is dropped when session affinity is `None`.
 const AFFINITY_CONFIG: &str = "sessionAffinityConfig";
 /// The label that every namespace carries with its own name.
 const METADATA_NAME: Str = arcstr::literal!("kubernetes.io/metadata.name");
-/// Default target of an autoscaler that names no metric [percent of the requested CPU].
+/// The default CPU utilization target, in percent, of an autoscaler without metrics.
 /// Source: kubernetes/kubernetes:pkg/apis/autoscaling/v2/defaults.go.
 const DEFAULT_UTILIZATION: i32 = 80;
 
-/// Completes a pod.
-pub(super) fn pod(pod: &mut Arc<Pod>) {
-    if lacks(&pod.spec) {
-        pod_spec(&mut Arc::make_mut(pod).spec);
+pub(super) fn default_pod(pod: &mut Arc<Pod>) {
+    if needs_defaults(&pod.spec) {
+        default_pod_spec(&mut Arc::make_mut(pod).spec);
     }
 }
 
-/// Defaults of a pod that have no field in [`PodSpec`]; pods without further such fields share them.
-static POD_DEFAULTS: LazyLock<Rest> = LazyLock::new(|| {
+/// Defaults for pod fields that [`PodSpec`] does not model. Shared by pods that have no other such fields.
+static POD_DEFAULTS: LazyLock<RawFields> = LazyLock::new(|| {
     let fields = [("dnsPolicy", Value::from("ClusterFirst")), ("enableServiceLinks", true.into())];
     let fields: Map<String, Value> =
         fields.into_iter().map(|(name, value)| (name.to_owned(), value)).collect();
     fields.into()
 });
 
-/// Gives a new pod those of [`POD_DEFAULTS`] that it does not state.
-pub(super) fn new_pod(pod: &mut Pod) {
+/// Applies the [`POD_DEFAULTS`] that a new pod does not set.
+pub(super) fn default_new_pod(pod: &mut Pod) {
     if pod.spec.rest.is_empty() {
         pod.spec.rest = POD_DEFAULTS.clone();
         return;
@@ -70,7 +69,7 @@ pub(super) fn new_pod(pod: &mut Pod) {
 ///
 /// Source: kubernetes/kubernetes:plugin/pkg/admission/priority/admission.go `admitPod`, for
 /// `preemptionPolicy`.
-pub(super) fn updated_pod(pod: &mut Pod, stored: &Pod) {
+pub(super) fn default_updated_pod(pod: &mut Pod, stored: &Pod) {
     let before = &stored.spec.rest;
     let defaults = POD_DEFAULTS.fields().filter(|(name, value)| before.get(name) == Some(value));
     for name in defaults.map(|(name, _)| name.as_str()).chain(["preemptionPolicy"]) {
@@ -80,19 +79,19 @@ pub(super) fn updated_pod(pod: &mut Pod, stored: &Pod) {
     }
 }
 
-/// Whether a pod's spec lacks anything that [`pod_spec`] would fill in.
-pub(super) fn lacks(spec: &PodSpec) -> bool {
+/// Whether [`default_pod_spec`] would change the spec.
+pub(super) fn needs_defaults(spec: &PodSpec) -> bool {
     spec.scheduler_name.is_empty()
         || spec.termination_grace_period_seconds < 0
         || spec
             .containers
             .iter()
             .chain(spec.init_containers.iter())
-            .any(|container| container_lacks(container, spec.host_network))
+            .any(|container| container_needs_defaults(container, spec.host_network))
 }
 
-/// Completes the spec of a pod or of a template.
-pub(super) fn pod_spec(spec: &mut PodSpec) {
+/// Applies defaults to the spec of a pod or template.
+pub(super) fn default_pod_spec(spec: &mut PodSpec) {
     if spec.scheduler_name.is_empty() {
         spec.scheduler_name = super::pod::DEFAULT_SCHEDULER;
     }
@@ -103,15 +102,15 @@ pub(super) fn pod_spec(spec: &mut PodSpec) {
     }
     let host = spec.host_network;
     for list in [&mut spec.containers, &mut spec.init_containers] {
-        if list.iter().any(|container| container_lacks(container, host)) {
+        if list.iter().any(|container| container_needs_defaults(container, host)) {
             for container in Arc::make_mut(list) {
-                fill_container(container, host);
+                default_container(container, host);
             }
         }
     }
 }
 
-fn container_lacks(container: &Container, host: bool) -> bool {
+fn container_needs_defaults(container: &Container, host: bool) -> bool {
     let resources = &container.resources;
     container.image_pull_policy.is_empty()
         || container
@@ -119,7 +118,7 @@ fn container_lacks(container: &Container, host: bool) -> bool {
             .iter()
             .any(|port| port.protocol.is_empty() || host && port.host_port == 0)
         || resources.limits.keys().any(|name| !resources.requests.contains_key(name))
-        || probes(container).into_iter().flatten().any(probe_lacks)
+        || probes(container).into_iter().flatten().any(probe_needs_defaults)
 }
 
 const fn probes(container: &Container) -> [Option<&Probe>; 3] {
@@ -127,16 +126,16 @@ const fn probes(container: &Container) -> [Option<&Probe>; 3] {
     [readiness_probe.as_ref(), liveness_probe.as_ref(), startup_probe.as_ref()]
 }
 
-const fn probe_lacks(probe: &Probe) -> bool {
+const fn probe_needs_defaults(probe: &Probe) -> bool {
     probe.period_seconds == 0
         || probe.timeout_seconds == 0
         || probe.success_threshold == 0
         || probe.failure_threshold == 0
 }
 
-fn fill_container(container: &mut Container, host: bool) {
+fn default_container(container: &mut Container, host: bool) {
     if container.image_pull_policy.is_empty() {
-        container.image_pull_policy = pull_policy(&container.image);
+        container.image_pull_policy = default_pull_policy(&container.image);
     }
     for port in &mut container.ports {
         if port.protocol.is_empty() {
@@ -151,11 +150,11 @@ fn fill_container(container: &mut Container, host: bool) {
     }
     let Container { readiness_probe, liveness_probe, startup_probe, .. } = container;
     for probe in [readiness_probe, liveness_probe, startup_probe].into_iter().flatten() {
-        fill_probe(probe);
+        default_probe(probe);
     }
 }
 
-fn fill_probe(probe: &mut Probe) {
+fn default_probe(probe: &mut Probe) {
     let default = Probe::default();
     let fill = |field: &mut i32, default: i32| {
         if *field == 0 {
@@ -171,7 +170,7 @@ fn fill_probe(probe: &mut Probe) {
 /// Images with `:latest`, or with neither tag nor digest, may change, so they are pulled each time.
 ///
 /// Source: kubernetes/kubernetes:pkg/util/parsers/parsers.go `ParseImageName`.
-fn pull_policy(image: &str) -> Str {
+fn default_pull_policy(image: &str) -> Str {
     let (name, has_digest) = image.split_once('@').map_or((image, false), |(name, _)| (name, true));
     let name = name.rsplit('/').next().unwrap_or(name);
     let tag = name.split_once(':').map(|(_, tag)| tag);
@@ -182,37 +181,37 @@ fn pull_policy(image: &str) -> Str {
     }
 }
 
-pub(super) fn deployment(object: &mut Arc<Deployment>) {
+pub(super) fn default_deployment(object: &mut Arc<Deployment>) {
     let strategy = &object.spec.strategy;
     if strategy.kind == StrategyType::RollingUpdate && strategy.rolling_update.is_none() {
         let strategy = &mut Arc::make_mut(object).spec.strategy;
         strategy.rolling_update = Some(RollingUpdate::default());
     }
-    if lacks(&object.spec.template.spec) {
-        pod_spec(&mut Arc::make_mut(object).spec.template.spec);
+    if needs_defaults(&object.spec.template.spec) {
+        default_pod_spec(&mut Arc::make_mut(object).spec.template.spec);
     }
 }
 
-pub(super) fn replica_set(set: &mut Arc<ReplicaSet>) {
-    if lacks(&set.spec.template.spec) {
-        pod_spec(&mut Arc::make_mut(set).spec.template.spec);
+pub(super) fn default_replica_set(set: &mut Arc<ReplicaSet>) {
+    if needs_defaults(&set.spec.template.spec) {
+        default_pod_spec(&mut Arc::make_mut(set).spec.template.spec);
     }
 }
 
-pub(super) fn service(service: &mut Arc<Service>) {
-    let lacks = |port: &ServicePort| port.protocol.is_empty() || port.target_port.is_none();
+pub(super) fn default_service(service: &mut Arc<Service>) {
+    let incomplete = |port: &ServicePort| port.protocol.is_empty() || port.target_port.is_none();
     let spec = &service.spec;
-    let is_free = spec.session_affinity.is_empty() || spec.session_affinity == NONE;
-    let left = service.metadata.rest.get("spec").and_then(Value::as_object);
-    let left = left.filter(|left| is_free && left.contains_key(AFFINITY_CONFIG)).cloned();
-    if !spec.session_affinity.is_empty() && left.is_none() && !spec.ports.iter().any(lacks) {
+    let no_affinity = spec.session_affinity.is_empty() || spec.session_affinity == NONE;
+    let rest = service.metadata.rest.get("spec").and_then(Value::as_object);
+    let rest = rest.filter(|rest| no_affinity && rest.contains_key(AFFINITY_CONFIG)).cloned();
+    if !spec.session_affinity.is_empty() && rest.is_none() && !spec.ports.iter().any(incomplete) {
         return;
     }
     let service = Arc::make_mut(service);
-    if let Some(mut left) = left {
-        left.remove(AFFINITY_CONFIG);
-        let left = (!left.is_empty()).then_some(Value::Object(left));
-        service.metadata.rest.set("spec", left);
+    if let Some(mut rest) = rest {
+        rest.remove(AFFINITY_CONFIG);
+        let rest = (!rest.is_empty()).then_some(Value::Object(rest));
+        service.metadata.rest.set("spec", rest);
     }
     let spec = &mut service.spec;
     if spec.session_affinity.is_empty() {
@@ -229,7 +228,7 @@ pub(super) fn service(service: &mut Arc<Service>) {
     }
 }
 
-pub(super) fn autoscaler(scaler: &mut Arc<HorizontalPodAutoscaler>) {
+pub(super) fn default_autoscaler(scaler: &mut Arc<HorizontalPodAutoscaler>) {
     let spec = &scaler.spec;
     if !spec.metrics.is_empty() && spec.behavior.is_none() {
         return;
@@ -246,11 +245,11 @@ pub(super) fn autoscaler(scaler: &mut Arc<HorizontalPodAutoscaler>) {
         spec.metrics.push(MetricSpec { kind, resource, ..MetricSpec::default() });
     }
     if let Some(behavior) = &mut spec.behavior {
-        fill_behavior(behavior);
+        default_behavior(behavior);
     }
 }
 
-fn fill_behavior(behavior: &mut Behavior) {
+fn default_behavior(behavior: &mut ScalingBehavior) {
     let policy = |kind: Str, value| ScalingPolicy { kind, value, period_seconds: 15 };
     let (pods, percent) = (arcstr::literal!("Pods"), arcstr::literal!("Percent"));
     let up = vec![policy(pods, 4), policy(percent.clone(), 100)];
@@ -267,7 +266,7 @@ fn fill_behavior(behavior: &mut Behavior) {
     fill(&mut behavior.scale_down, down, None);
 }
 
-pub(super) fn namespace(namespace: &mut Arc<Namespace>) {
+pub(super) fn default_namespace(namespace: &mut Arc<Namespace>) {
     let meta = &namespace.metadata;
     if meta.labels.get(&METADATA_NAME) != Some(&meta.name) {
         let meta = &mut Arc::make_mut(namespace).metadata;
@@ -275,10 +274,10 @@ pub(super) fn namespace(namespace: &mut Arc<Namespace>) {
     }
 }
 
-pub(super) fn secret(secret: &mut Arc<Secret>) {
-    // `base64 file` breaks its lines, and decoders pass over that.
-    let broken = |text: &Str| text.contains(char::is_whitespace);
-    let wrapped = secret.data.iter().any(|(_, value)| broken(value));
+pub(super) fn default_secret(secret: &mut Arc<Secret>) {
+    // The `base64` command wraps lines, and decoders ignore the line breaks.
+    let has_whitespace = |text: &Str| text.contains(char::is_whitespace);
+    let wrapped = secret.data.iter().any(|(_, value)| has_whitespace(value));
     if !secret.kind.is_empty() && secret.string_data.is_empty() && !wrapped {
         return;
     }
@@ -297,7 +296,7 @@ pub(super) fn secret(secret: &mut Arc<Secret>) {
     secret.string_data = Labels::default();
 }
 
-pub(super) fn slice(slice: &mut Arc<EndpointSlice>) {
+pub(super) fn default_endpoint_slice(slice: &mut Arc<EndpointSlice>) {
     if slice.ports.iter().any(|port| port.protocol.is_empty()) {
         for port in &mut Arc::make_mut(slice).ports {
             if port.protocol.is_empty() {
@@ -320,7 +319,7 @@ mod tests {
     }
 
     #[test]
-    fn a_container_is_completed() {
+    fn container_gets_defaults() {
         let json = defaulted(
             Kind::Pod,
             json!({"spec": {"containers": [{
@@ -338,7 +337,7 @@ mod tests {
     }
 
     #[test]
-    fn what_lacks_nothing_stays_shared() {
+    fn already_defaulted_object_is_not_copied() {
         let mut object: Object = Pod::default().into();
         object.complete();
         let before = object.clone();
@@ -347,8 +346,8 @@ mod tests {
     }
 
     #[test]
-    fn images_that_may_change_are_pulled_each_time() {
-        let check = |image, policy: &str| assert_eq!(pull_policy(image), policy, "{image}");
+    fn latest_and_untagged_images_default_to_pull_always() {
+        let check = |image, policy: &str| assert_eq!(default_pull_policy(image), policy, "{image}");
         check("nginx", "Always");
         check("nginx:latest", "Always");
         check("registry:5000/nginx", "Always");
@@ -360,7 +359,7 @@ mod tests {
     }
 
     #[test]
-    fn workloads_and_services_are_completed() {
+    fn deployment_service_and_autoscaler_get_defaults() {
         let json = defaulted(Kind::Deployment, json!({"spec": {}}));
         assert_eq!(json["spec"]["replicas"], 1);
         assert_eq!(json["spec"]["strategy"]["rollingUpdate"]["maxSurge"], "25%");

@@ -10,42 +10,45 @@ use super::defaulting;
 use super::hpa_columns;
 use super::kind::Kind;
 use super::kind_behavior::{Describe, status_with_conditions};
-use super::kind_metadata::{Facts, facts};
+use super::kind_metadata::{KindMetadata, facts};
 use super::meta::{ObjectMeta, Str, Time};
 use super::printer_columns::Column;
 use super::quantity::Quantity;
 use super::validation::{self, FieldError};
 
-/// The version that names the core group.
+#[doc(hidden)]
+pub use crate::aliases::horizontal_pod_autoscaler::*;
+
+/// The API version of the core group.
 const CORE: &str = "v1";
 
-/// Changes the number of replicas with the load.
+/// Scales a workload based on metrics.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
 pub struct HorizontalPodAutoscaler {
-    /// Name.
+    /// Standard object metadata.
     pub metadata: ObjectMeta,
-    /// What is wanted.
+    /// The desired state.
     pub spec: HorizontalPodAutoscalerSpec,
-    /// What was decided last.
+    /// The observed state.
     pub status: HorizontalPodAutoscalerStatus,
 }
 
-/// The wanted state of an autoscaler.
+/// The desired state of an autoscaler.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
 pub struct HorizontalPodAutoscalerSpec {
-    /// Whom it scales.
+    /// The workload to scale.
     pub scale_target_ref: CrossVersionObjectReference,
-    /// Never fewer. Default: 1.
+    /// The minimum number of replicas. Default: 1.
     pub min_replicas: i32,
-    /// Never more.
+    /// The maximum number of replicas.
     pub max_replicas: i32,
-    /// What it looks at; the largest proposal wins.
+    /// The metrics to scale on. The highest proposed replica count is used.
     pub metrics: Vec<MetricSpec>,
-    /// How fast it may go.
+    /// Limits on the scaling rate.
     #[serde(skip_serializing_if = "Option::is_none")]
-    pub behavior: Option<Behavior>,
+    pub behavior: Option<ScalingBehavior>,
 }
 
 impl Default for HorizontalPodAutoscalerSpec {
@@ -60,20 +63,20 @@ impl Default for HorizontalPodAutoscalerSpec {
     }
 }
 
-/// An object of the same namespace.
+/// A reference to an object in the same namespace.
 ///
-/// Its version says only in which group its kind is looked for: `apps/v1beta1` is as good as `apps/v1`,
-/// and without a version it is the core group, which has no Deployment.
+/// Only the group of `api_version` matters, so `apps/v1beta1` is equivalent to `apps/v1`. An empty version
+/// means the core group, which has no Deployment.
 ///
 /// Source: kubernetes/kubernetes:pkg/controller/podautoscaler/horizontal.go `reconcileAutoscaler`.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
-#[serde(from = "ReferenceJson", into = "ReferenceJson")]
+#[serde(from = "ScaleTargetJson", into = "ScaleTargetJson")]
 pub struct CrossVersionObjectReference {
-    /// Its kind; a custom one where Kubernetes has none of that name in that group.
+    /// The kind of the target. A custom kind if the group has no such built-in kind.
     pub kind: Kind,
-    /// Its name.
+    /// The name of the target.
     pub name: Str,
-    /// Its API version, as it was written.
+    /// The API version as specified.
     pub api_version: Str,
 }
 
@@ -85,56 +88,56 @@ impl Default for CrossVersionObjectReference {
 }
 
 impl CrossVersionObjectReference {
-    /// Whether no cluster can have such a kind: its group is one of Kubernetes' own, now or once, and
-    /// lacks it. Groups of custom resources have a dot in their names.
+    /// Whether the kind cannot exist in any cluster: its group is a current or former built-in group without
+    /// that kind. Custom resource groups always contain a dot.
     ///
     /// Source: kubernetes/apiextensions-apiserver:pkg/apis/apiextensions/validation/validation.go
     /// `validateCustomResourceDefinitionSpec`.
     #[must_use]
     pub fn is_of_no_kind(&self) -> bool {
         let group = self.kind.group();
-        let is_own = || Kind::ALL.into_iter().any(|kind| kind.group() == group);
-        matches!(self.kind, Kind::Custom(_)) && (!group.contains('.') || is_own())
+        let is_built_in = || Kind::ALL.into_iter().any(|kind| kind.group() == group);
+        matches!(self.kind, Kind::Custom(_)) && (!group.contains('.') || is_built_in())
     }
 }
 
-/// The JSON form of a [`CrossVersionObjectReference`]: the kind stands in two fields.
+/// The JSON form of a [`CrossVersionObjectReference`], with the kind split into two fields.
 #[derive(Default, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
-struct ReferenceJson {
+#[serde(rename = "ReferenceJson")]
+struct ScaleTargetJson {
     kind: Str,
     name: Str,
     #[serde(skip_serializing_if = "Str::is_empty")]
     api_version: Str,
 }
 
-impl From<ReferenceJson> for CrossVersionObjectReference {
-    fn from(json: ReferenceJson) -> Self {
-        let ReferenceJson { kind, name, api_version } = json;
+impl From<ScaleTargetJson> for CrossVersionObjectReference {
+    fn from(json: ScaleTargetJson) -> Self {
+        let ScaleTargetJson { kind, name, api_version } = json;
         let version = if api_version.is_empty() { CORE } else { &api_version };
         CrossVersionObjectReference { kind: Kind::in_version(version, &kind), name, api_version }
     }
 }
 
-impl From<CrossVersionObjectReference> for ReferenceJson {
+impl From<CrossVersionObjectReference> for ScaleTargetJson {
     fn from(reference: CrossVersionObjectReference) -> Self {
         let CrossVersionObjectReference { kind, name, api_version } = reference;
-        ReferenceJson { kind: kind.name().into(), name, api_version }
+        ScaleTargetJson { kind: kind.name().into(), name, api_version }
     }
 }
 
-/// One thing to look at. The sources that an adapter serves (`pods`, `object`, `external`) stay as they
-/// were written.
+/// A metric to scale on. Sources served by an adapter (`pods`, `object`, `external`) are kept as raw JSON.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
 pub struct MetricSpec {
     /// `Resource`, `Pods`, `Object`, `External`, `ContainerResource`.
     #[serde(rename = "type")]
     pub kind: Str,
-    /// For `Resource`.
+    /// The source of a `Resource` metric.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub resource: Option<ResourceMetric>,
-    /// For `ContainerResource`.
+    /// The source of a `ContainerResource` metric.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub container_resource: Option<ContainerResourceMetric>,
 }
@@ -145,9 +148,9 @@ pub struct MetricSpec {
 pub struct ContainerResourceMetric {
     /// `cpu` or `memory`.
     pub name: Str,
-    /// The container.
+    /// The name of the container.
     pub container: Str,
-    /// What to hold it at.
+    /// The target value.
     pub target: MetricTarget,
 }
 
@@ -157,33 +160,34 @@ pub struct ContainerResourceMetric {
 pub struct ResourceMetric {
     /// `cpu` or `memory`.
     pub name: Str,
-    /// What to hold it at.
+    /// The target value.
     pub target: MetricTarget,
 }
 
-/// What a metric is held at.
+/// The target value of a metric.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
 pub struct MetricTarget {
     /// `Utilization`, `AverageValue` or `Value`.
     #[serde(rename = "type")]
     pub kind: Str,
-    /// Percent of the request.
+    /// The target utilization as a percentage of the request.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub average_utilization: Option<i32>,
-    /// Per pod.
+    /// The target average value per pod.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub average_value: Option<Quantity>,
 }
 
-/// How fast it may go, up and down.
+/// The scaling behavior in both directions.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
-pub struct Behavior {
-    /// Up.
+#[serde(rename = "Behavior")]
+pub struct ScalingBehavior {
+    /// The rules for scaling up.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub scale_up: Option<ScalingRules>,
-    /// Down.
+    /// The rules for scaling down.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub scale_down: Option<ScalingRules>,
 }
@@ -192,7 +196,8 @@ pub struct Behavior {
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
 pub struct ScalingRules {
-    /// Look back this long \[s\] for the calmest proposal. Default: up 0, down 300.
+    /// The window in seconds from which the most conservative recommendation is used. Default: 0 up, 300
+    /// down.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub stabilization_window_seconds: Option<i32>,
     /// `Max` (default), `Min` or `Disabled`.
@@ -201,63 +206,64 @@ pub struct ScalingRules {
     /// The policies; missing means the defaults.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub policies: Option<Vec<ScalingPolicy>>,
-    /// Usage may differ from its target by so great a part of it before anything is done; missing
-    /// means the controller's flag.
+    /// The relative deviation from the target that does not trigger scaling. Defaults to the controller's
+    /// flag.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub tolerance: Option<Quantity>,
 }
 
-/// One bound on the speed.
+/// A limit on the scaling rate.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
 pub struct ScalingPolicy {
     /// `Pods` or `Percent`.
     #[serde(rename = "type")]
     pub kind: Str,
-    /// How many, or how many percent.
+    /// The allowed change, in pods or percent.
     pub value: i32,
-    /// Within how long \[s\].
+    /// The period in seconds that the limit applies to.
     pub period_seconds: i32,
 }
 
-/// What was decided last.
+/// The observed state of an autoscaler.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
 pub struct HorizontalPodAutoscalerStatus {
-    /// When it last changed the number.
+    /// The time of the last scaling.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub last_scale_time: Option<Time>,
-    /// What it found.
+    /// The last observed number of replicas.
     pub current_replicas: i32,
-    /// What it wants.
+    /// The last calculated number of replicas.
     pub desired_replicas: i32,
-    /// What was measured for each metric, in their order and in Kubernetes' form (`MetricStatus`).
+    /// The last `MetricStatus` of each metric, in the order of the spec.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub current_metrics: Vec<Value>,
-    /// AbleToScale, ScalingActive, ScalingLimited, ScaledToZero.
+    /// The `AbleToScale`, `ScalingActive`, `ScalingLimited` and `ScaledToZero` conditions.
     #[serde(skip_serializing_if = "Conditions::is_empty")]
     pub conditions: Conditions,
 }
 
 impl HorizontalPodAutoscalerStatus {
-    /// The first measured use of a resource, in percent of the request.
+    /// Returns the first resource utilization, as a percentage of the request.
     #[must_use]
     pub fn utilization(&self) -> Option<i32> {
-        let percent = |own: &Value| own.pointer("/resource/current/averageUtilization")?.as_i64();
+        let percent =
+            |metric: &Value| metric.pointer("/resource/current/averageUtilization")?.as_i64();
         i32::try_from(self.current_metrics.iter().find_map(percent)?).ok()
     }
 }
 
 impl HorizontalPodAutoscalerSpec {
-    /// Whether one of its metrics says something when there is no pod.
+    /// Whether any metric is available when there are no pods.
     #[must_use]
     pub fn measures_without_pods(&self) -> bool {
-        self.metrics.iter().any(|own| own.kind == "Object" || own.kind == "External")
+        self.metrics.iter().any(|metric| metric.kind == "Object" || metric.kind == "External")
     }
 }
 
 impl Describe for HorizontalPodAutoscaler {
-    const FACTS: Facts = facts!(
+    const FACTS: KindMetadata = facts!(
         HorizontalPodAutoscaler,
         "horizontalpodautoscalers",
         ["hpa"],
@@ -269,13 +275,13 @@ impl Describe for HorizontalPodAutoscaler {
     );
     const COLUMNS: &'static [Column<Self>] = &[
         Column::NAME,
-        Column::new("Reference", |it, _| {
-            format!("{}/{}", it.spec.scale_target_ref.kind, it.spec.scale_target_ref.name)
+        Column::new("Reference", |hpa, _| {
+            format!("{}/{}", hpa.spec.scale_target_ref.kind, hpa.spec.scale_target_ref.name)
         }),
-        Column::new("Targets", hpa_columns::targets),
-        Column::new("MinPods", |it, _| it.spec.min_replicas.to_string()),
-        Column::new("MaxPods", |it, _| it.spec.max_replicas.to_string()),
-        Column::new("Replicas", |it, _| it.status.current_replicas.to_string()),
+        Column::new("Targets", hpa_columns::format_targets),
+        Column::new("MinPods", |hpa, _| hpa.spec.min_replicas.to_string()),
+        Column::new("MaxPods", |hpa, _| hpa.spec.max_replicas.to_string()),
+        Column::new("Replicas", |hpa, _| hpa.status.current_replicas.to_string()),
         Column::AGE,
     ];
     const TYPICAL_SIZE: usize = 900;
@@ -286,7 +292,7 @@ impl Describe for HorizontalPodAutoscaler {
     }
 
     fn complete(this: &mut Arc<Self>) {
-        defaulting::autoscaler(this);
+        defaulting::default_autoscaler(this);
     }
 
     fn check(&self, errors: &mut Vec<FieldError>) {
@@ -304,7 +310,7 @@ mod tests {
     use serde_json::json;
 
     #[test]
-    fn a_target_is_of_the_group_that_its_version_names() {
+    fn target_kind_is_resolved_in_the_group_of_its_api_version() {
         let read = |version: &str, kind: &str| -> CrossVersionObjectReference {
             let json = json!({"apiVersion": version, "kind": kind, "name": "web"});
             serde_json::from_value(json).expect("a reference")
@@ -312,15 +318,16 @@ mod tests {
         assert_eq!(read("apps/v1beta1", "Deployment").kind, Kind::Deployment);
         assert_eq!(read("v1", "ReplicationController").kind, Kind::ReplicationController);
         for version in ["", "v1", "extensions/v1beta1", "networking.k8s.io/v1"] {
-            let of = read(version, "Deployment");
-            assert!(of.kind != Kind::Deployment && of.is_of_no_kind(), "{version}");
+            let target = read(version, "Deployment");
+            assert!(target.kind != Kind::Deployment && target.is_of_no_kind(), "{version}");
         }
         let rollout = read("argoproj.io/v1alpha1", "Rollout");
         assert!(!rollout.is_of_no_kind());
-        let written = serde_json::to_value(&rollout).expect("JSON");
-        assert_eq!(written["apiVersion"], "argoproj.io/v1alpha1");
-        let bare = json!({"kind": "Deployment", "name": "web"});
-        let of: CrossVersionObjectReference = serde_json::from_value(bare.clone()).expect("one");
-        assert_eq!(serde_json::to_value(of).expect("JSON"), bare);
+        let json = serde_json::to_value(&rollout).expect("JSON");
+        assert_eq!(json["apiVersion"], "argoproj.io/v1alpha1");
+        let unversioned = json!({"kind": "Deployment", "name": "web"});
+        let target: CrossVersionObjectReference =
+            serde_json::from_value(unversioned.clone()).expect("one");
+        assert_eq!(serde_json::to_value(target).expect("JSON"), unversioned);
     }
 }

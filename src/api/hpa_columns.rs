@@ -8,26 +8,25 @@ use super::horizontal_pod_autoscaler::HorizontalPodAutoscaler;
 use super::meta::Time;
 use super::printer_columns;
 
-/// So many metrics are shown.
-const SHOWN: usize = 2;
+const MAX_SHOWN_METRICS: usize = 2;
 const UNKNOWN: &str = "<unknown>";
 
-/// `cpu: 23%/80%, 50m/100m + 1 more...`
-pub(super) fn targets(scaler: &HorizontalPodAutoscaler, _: Time) -> String {
+/// Formats the column, for example `cpu: 23%/80%, 50m/100m + 1 more...`.
+pub(super) fn format_targets(scaler: &HorizontalPodAutoscaler, _: Time) -> String {
     let mut json = serde_json::json!({"spec": {"metrics": scaler.spec.metrics}});
     scaler.metadata.rest.put_back(&mut json);
     let metrics = json.pointer("/spec/metrics").and_then(Value::as_array);
-    let measured = |place: usize| scaler.status.current_metrics.get(place);
+    let measured = |index: usize| scaler.status.current_metrics.get(index);
     let metrics = metrics.into_iter().flatten().enumerate();
-    let mut all: Vec<String> =
-        metrics.map(|(place, metric)| target(metric, measured(place))).collect();
-    let more = all.len().saturating_sub(SHOWN);
-    all.truncate(SHOWN);
-    let shown = printer_columns::or_none(&all.join(", "));
-    if more == 0 { shown } else { format!("{shown} + {more} more...") }
+    let mut cells: Vec<String> =
+        metrics.map(|(index, metric)| format_target(metric, measured(index))).collect();
+    let more = cells.len().saturating_sub(MAX_SHOWN_METRICS);
+    cells.truncate(MAX_SHOWN_METRICS);
+    let text = printer_columns::or_none(&cells.join(", "));
+    if more == 0 { text } else { format!("{text} + {more} more...") }
 }
 
-fn target(metric: &Value, measured: Option<&Value>) -> String {
+fn format_target(metric: &Value, measured: Option<&Value>) -> String {
     let (source, is_resource) = match metric["type"].as_str().unwrap_or_default() {
         "External" => ("external", false),
         "Pods" => ("pods", false),
@@ -36,31 +35,34 @@ fn target(metric: &Value, measured: Option<&Value>) -> String {
         "ContainerResource" => ("containerResource", true),
         _ => return "<unknown type>".to_owned(),
     };
-    let (own, now) = (&metric[source], measured.map(|own| &own[source]["current"]));
+    let (spec, current) = (&metric[source], measured.map(|status| &status[source]["current"]));
     let amount = |from: Option<&Value>, field: &str| -> Option<String> {
         let value = from?.get(field)?;
-        value.as_str().map(str::to_owned).or_else(|| value.as_i64().map(|own| own.to_string()))
+        value
+            .as_str()
+            .map(str::to_owned)
+            .or_else(|| value.as_i64().map(|number| number.to_string()))
     };
-    let used = |field: &str| amount(now, field);
-    let wanted = |field: &str| amount(Some(&own["target"]), field);
+    let used = |field: &str| amount(current, field);
+    let target = |field: &str| amount(Some(&spec["target"]), field);
     let as_percent = |number: String| format!("{number}%");
-    let average = wanted("averageValue");
-    let (used, wanted, word) = match (average, is_resource) {
-        (Some(wanted), _) => {
-            let of_all = ["external", "object"].contains(&source);
+    let average = target("averageValue");
+    let (used, target, suffix) = match (average, is_resource) {
+        (Some(target), _) => {
+            let is_total = ["external", "object"].contains(&source);
             let used = used("averageValue");
-            (used, wanted, if of_all { " (avg)" } else { "" })
+            (used, target, if is_total { " (avg)" } else { "" })
         }
         (None, true) => {
             let used = used("averageUtilization").map(as_percent);
-            let wanted = wanted("averageUtilization").map(as_percent);
-            (used, wanted.unwrap_or_else(|| "<auto>".to_owned()), "")
+            let target = target("averageUtilization").map(as_percent);
+            (used, target.unwrap_or_else(|| "<auto>".to_owned()), "")
         }
-        (None, false) => (used("value"), wanted("value").unwrap_or_default(), ""),
+        (None, false) => (used("value"), target("value").unwrap_or_default(), ""),
     };
     let used = used.unwrap_or_else(|| UNKNOWN.to_owned());
-    let text = format!("{used}/{wanted}{word}");
-    match own["name"].as_str() {
+    let text = format!("{used}/{target}{suffix}");
+    match spec["name"].as_str() {
         Some(name) if is_resource => format!("{name}: {text}"),
         Some(_) | None => text,
     }

@@ -6,15 +6,15 @@ use serde::{Deserialize, Serialize};
 
 use super::meta::Str;
 
-/// A number, or a text (a percentage, a port name).
+/// An integer or a string, such as a percentage or a port name.
 ///
 /// Source: k8s.io/apimachinery `util/intstr`.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(untagged)]
 pub enum IntOrString {
-    /// A number.
+    /// An integer value.
     Int(i32),
-    /// A text.
+    /// A string value.
     String(Str),
 }
 
@@ -58,7 +58,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn percentages_round_as_told() {
+    fn percentages_round_up_or_down() {
         let percent = IntOrString::String("25%".into());
         assert_eq!(percent.scaled(10, true), Ok(3));
         assert_eq!(percent.scaled(10, false), Ok(2));

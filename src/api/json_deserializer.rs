@@ -1,8 +1,8 @@
 //! Deserializes typed values from JSON and reports unknown fields.
 //!
-//! Serde compiles each type anew for each reader and for each form that the reader may hand it. With
-//! `serde_json` and `serde_ignored` that was nearly half of this package's code, and of the time that its
-//! first build takes. Here all types have one reader, and a struct has one form: an object.
+//! Serde monomorphizes each type for every deserializer and input form. With `serde_json` and
+//! `serde_ignored`, that was nearly half of this package's code and clean build time. Here there is one
+//! deserializer, and structs are read only from objects.
 
 use std::fmt;
 
@@ -11,47 +11,49 @@ use serde::de::{DeserializeSeed, Error as _, MapAccess, SeqAccess, Unexpected, V
 use serde::{Deserialize, Deserializer};
 use serde_json::{Error, Value};
 
-/// One step into JSON.
 #[derive(Clone, Copy, Debug)]
-pub(super) enum Step<'j> {
+pub(super) enum JsonSegment<'j> {
     Key(&'j str),
     Item(usize),
 }
 
-/// The way from the top to a value.
+/// The path from the root to a value.
 #[derive(Clone, Debug, Default)]
-pub(super) struct Path<'j>(pub(super) Vec<Step<'j>>);
+pub(super) struct JsonLocation<'j>(pub(super) Vec<JsonSegment<'j>>);
 
-impl fmt::Display for Path<'_> {
+impl fmt::Display for JsonLocation<'_> {
     /// `spec.containers.0.tty`
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        for (place, step) in self.0.iter().enumerate() {
-            let dot = if place == 0 { "" } else { "." };
+        for (position, step) in self.0.iter().enumerate() {
+            let dot = if position == 0 { "" } else { "." };
             match step {
-                Step::Key(key) => write!(f, "{dot}{key}")?,
-                Step::Item(index) => write!(f, "{dot}{index}")?,
+                JsonSegment::Key(key) => write!(f, "{dot}{key}")?,
+                JsonSegment::Item(index) => write!(f, "{dot}{index}")?,
             }
         }
         Ok(())
     }
 }
 
-/// The value that some JSON spells; fields that its type does not have are passed over.
+/// Deserializes a value from JSON, ignoring unknown fields.
 ///
 /// Errors: the JSON does not have the shape of the type.
 pub fn read<'j, T: Deserialize<'j>>(json: &'j Value) -> Result<T, Error> {
-    read_noting(json, &mut |_| {})
+    read_reporting_unknown(json, &mut |_| {})
 }
 
-/// The same; `unknown` hears of each field that is passed over.
-pub(super) fn read_noting<'j, T: Deserialize<'j>>(
+/// Like `read`, but calls `unknown` with the path of each unknown field.
+pub(super) fn read_reporting_unknown<'j, T: Deserialize<'j>>(
     json: &'j Value,
-    unknown: &mut dyn FnMut(&Path<'j>),
+    unknown: &mut dyn FnMut(&JsonLocation<'j>),
 ) -> Result<T, Error> {
-    T::deserialize(Reader { json, walk: &mut Walk { path: Path::default(), unknown } })
+    T::deserialize(TrackingDeserializer {
+        json,
+        tracker: &mut PathTracker { path: JsonLocation::default(), unknown },
+    })
 }
 
-/// Removes every field that is `null`, at any depth; items of lists stay.
+/// Recursively removes `null` fields. `null` list items are kept.
 #[doc(hidden)]
 pub fn remove_nulls(json: &mut Value) {
     if let Value::Object(fields) = json {
@@ -63,45 +65,50 @@ pub fn remove_nulls(json: &mut Value) {
     }
 }
 
-/// Where the reading stands, and who listens.
-struct Walk<'j, 'u> {
-    path: Path<'j>,
-    unknown: &'u mut dyn FnMut(&Path<'j>),
+/// The current path and the callback for unknown fields.
+struct PathTracker<'j, 'u> {
+    path: JsonLocation<'j>,
+    unknown: &'u mut dyn FnMut(&JsonLocation<'j>),
 }
 
-struct Reader<'j, 'w, 'u> {
+struct TrackingDeserializer<'j, 'w, 'u> {
     json: &'j Value,
-    walk: &'w mut Walk<'j, 'u>,
+    tracker: &'w mut PathTracker<'j, 'u>,
 }
 
-impl<'j, 'u> Walk<'j, 'u> {
-    /// A reader for what lies one step from the place that is `depth` steps from the top.
+impl<'j, 'u> PathTracker<'j, 'u> {
+    /// Truncates the path to `depth`, appends `step` and returns a deserializer for that value.
     #[inline(never)]
-    fn enter(&mut self, depth: usize, step: Step<'j>, json: &'j Value) -> Reader<'j, '_, 'u> {
+    fn enter(
+        &mut self,
+        depth: usize,
+        step: JsonSegment<'j>,
+        json: &'j Value,
+    ) -> TrackingDeserializer<'j, '_, 'u> {
         self.path.0.truncate(depth);
         self.path.0.push(step);
-        Reader { json, walk: self }
+        TrackingDeserializer { json, tracker: self }
     }
 }
 
 #[cold]
-fn misfit(json: &Value, wanted: &dyn serde::de::Expected) -> Error {
+fn invalid_type(json: &Value, expected: &dyn serde::de::Expected) -> Error {
     let found = match json {
         Value::Null => Unexpected::Unit,
         Value::Bool(value) => Unexpected::Bool(*value),
         Value::Number(number) => match number.as_i64() {
-            Some(whole) => Unexpected::Signed(whole),
+            Some(integer) => Unexpected::Signed(integer),
             None => Unexpected::Float(number.as_f64().unwrap_or_default()),
         },
         Value::String(text) => Unexpected::Str(text),
         Value::Array(_) => Unexpected::Seq,
         Value::Object(_) => Unexpected::Map,
     };
-    Error::invalid_type(found, wanted)
+    Error::invalid_type(found, expected)
 }
 
-/// What has no fields inside is read by `serde_json` itself.
-macro_rules! plain {
+/// Forwards values without nested fields to `serde_json`.
+macro_rules! forward_to_serde_json {
     ($($method:ident($($name:ident: $type:ty),*))*) => {$(
         fn $method<V: Visitor<'j>>(self, $($name: $type,)* visitor: V) -> Result<V::Value, Error> {
             self.json.$method($($name,)* visitor)
@@ -109,10 +116,10 @@ macro_rules! plain {
     )*};
 }
 
-impl<'j> Deserializer<'j> for Reader<'j, '_, '_> {
+impl<'j> Deserializer<'j> for TrackingDeserializer<'j, '_, '_> {
     type Error = Error;
 
-    plain! {
+    forward_to_serde_json! {
         deserialize_any() deserialize_bool() deserialize_char() deserialize_str() deserialize_string()
         deserialize_i8() deserialize_i16() deserialize_i32() deserialize_i64()
         deserialize_u8() deserialize_u16() deserialize_u32() deserialize_u64()
@@ -136,19 +143,21 @@ impl<'j> Deserializer<'j> for Reader<'j, '_, '_> {
     }
 
     fn deserialize_seq<V: Visitor<'j>>(self, visitor: V) -> Result<V::Value, Error> {
-        let Value::Array(items) = self.json else { return Err(misfit(self.json, &visitor)) };
-        let depth = self.walk.path.0.len();
-        visitor.visit_seq(Items { items, next: 0, depth, walk: self.walk })
+        let Value::Array(items) = self.json else { return Err(invalid_type(self.json, &visitor)) };
+        let depth = self.tracker.path.0.len();
+        visitor.visit_seq(ArrayAccess { items, next: 0, depth, tracker: self.tracker })
     }
 
     fn deserialize_map<V: Visitor<'j>>(self, visitor: V) -> Result<V::Value, Error> {
-        let Value::Object(fields) = self.json else { return Err(misfit(self.json, &visitor)) };
-        let depth = self.walk.path.0.len();
-        visitor.visit_map(Fields {
+        let Value::Object(fields) = self.json else {
+            return Err(invalid_type(self.json, &visitor));
+        };
+        let depth = self.tracker.path.0.len();
+        visitor.visit_map(ObjectAccess {
             fields: fields.iter(),
             value: self.json,
             depth,
-            walk: self.walk,
+            tracker: self.tracker,
         })
     }
 
@@ -162,19 +171,19 @@ impl<'j> Deserializer<'j> for Reader<'j, '_, '_> {
     }
 
     fn deserialize_ignored_any<V: Visitor<'j>>(self, visitor: V) -> Result<V::Value, Error> {
-        (self.walk.unknown)(&self.walk.path);
+        (self.tracker.unknown)(&self.tracker.path);
         visitor.visit_unit()
     }
 }
 
-struct Items<'j, 'w, 'u> {
+struct ArrayAccess<'j, 'w, 'u> {
     items: &'j [Value],
     next: usize,
     depth: usize,
-    walk: &'w mut Walk<'j, 'u>,
+    tracker: &'w mut PathTracker<'j, 'u>,
 }
 
-impl<'j> SeqAccess<'j> for Items<'j, '_, '_> {
+impl<'j> SeqAccess<'j> for ArrayAccess<'j, '_, '_> {
     type Error = Error;
 
     fn next_element_seed<S: DeserializeSeed<'j>>(
@@ -183,7 +192,8 @@ impl<'j> SeqAccess<'j> for Items<'j, '_, '_> {
     ) -> Result<Option<S::Value>, Error> {
         let Some(item) = self.items.get(self.next) else { return Ok(None) };
         self.next += 1;
-        seed.deserialize(self.walk.enter(self.depth, Step::Item(self.next - 1), item)).map(Some)
+        seed.deserialize(self.tracker.enter(self.depth, JsonSegment::Item(self.next - 1), item))
+            .map(Some)
     }
 
     fn size_hint(&self) -> Option<usize> {
@@ -191,24 +201,24 @@ impl<'j> SeqAccess<'j> for Items<'j, '_, '_> {
     }
 }
 
-struct Fields<'j, 'w, 'u> {
+struct ObjectAccess<'j, 'w, 'u> {
     fields: serde_json::map::Iter<'j>,
-    /// That of the key that was read last.
+    /// The value of the most recent key.
     value: &'j Value,
     depth: usize,
-    walk: &'w mut Walk<'j, 'u>,
+    tracker: &'w mut PathTracker<'j, 'u>,
 }
 
-impl<'j> Fields<'j, '_, '_> {
+impl<'j> ObjectAccess<'j, '_, '_> {
     #[inline(never)]
     fn advance(&mut self) -> Option<&'j str> {
         let (key, value) = self.fields.next()?;
-        self.value = self.walk.enter(self.depth, Step::Key(key), value).json;
+        self.value = self.tracker.enter(self.depth, JsonSegment::Key(key), value).json;
         Some(key)
     }
 }
 
-impl<'j> MapAccess<'j> for Fields<'j, '_, '_> {
+impl<'j> MapAccess<'j> for ObjectAccess<'j, '_, '_> {
     type Error = Error;
 
     fn next_key_seed<S: DeserializeSeed<'j>>(
@@ -220,7 +230,7 @@ impl<'j> MapAccess<'j> for Fields<'j, '_, '_> {
     }
 
     fn next_value_seed<S: DeserializeSeed<'j>>(&mut self, seed: S) -> Result<S::Value, Error> {
-        seed.deserialize(Reader { json: self.value, walk: self.walk })
+        seed.deserialize(TrackingDeserializer { json: self.value, tracker: self.tracker })
     }
 }
 
@@ -232,7 +242,7 @@ mod tests {
     use crate::api::PodSpec;
 
     #[test]
-    fn it_reads_and_refuses_what_serde_json_does_in_the_same_words() {
+    fn results_and_errors_match_serde_json() {
         for spec in [
             json!({"containers": [{"name": "a", "ports": [{"containerPort": 80}], "tty": true}]}),
             json!({"restartPolicy": "Never", "nodeSelector": {"a": "b"}, "affinity": null}),
@@ -243,8 +253,12 @@ mod tests {
             json!({"nodeSelector": 1.5}),
             json!({"affinity": "near"}),
         ] {
-            let ours = read::<PodSpec>(&spec).map_err(|why| why.to_string());
-            assert_eq!(ours, PodSpec::deserialize(&spec).map_err(|why| why.to_string()), "{spec}");
+            let actual = read::<PodSpec>(&spec).map_err(|error| error.to_string());
+            assert_eq!(
+                actual,
+                PodSpec::deserialize(&spec).map_err(|error| error.to_string()),
+                "{spec}"
+            );
         }
     }
 }

@@ -1,12 +1,10 @@
 //! The list of all object kinds, one line each.
 //!
-//! A kind whose objects somebody acts on has a file with its shape and its rules, and a line under
-//! `typed`. All other kinds of Kubernetes are a line under `stored`: their objects are kept, listed,
-//! watched and deleted as they were written. Everything that differs between kinds is made from
-//! these two lists.
+//! A kind under `typed` has its own file with its types and rules. Objects of the kinds under `stored` are
+//! stored, listed, watched and deleted as raw JSON. All per-kind code is generated from these two lists.
 //!
 //! Source: kubernetes/kubernetes:pkg/registry/*/*/strategy.go,
-//! pkg/kubeapiserver/default_storage_factory_builder.go (places in etcd that are not the plural).
+//! pkg/kubeapiserver/default_storage_factory_builder.go (etcd prefixes that differ from the plural).
 
 use std::cmp::Ordering;
 use std::fmt;
@@ -18,9 +16,9 @@ use serde::{Deserialize, Deserializer, Serialize, Serializer};
 use super::gateway;
 use super::interned_custom_kinds;
 use super::kind_behavior::Describe;
-use super::kind_metadata::{Facts, facts};
+use super::kind_metadata::{KindMetadata, facts};
 use super::meta::Str;
-use super::printer_columns::{self, Heading};
+use super::printer_columns::{self, ColumnHeading};
 use super::unstructured_columns;
 
 /// Calls `$macro` with these arguments and the two lists.
@@ -92,22 +90,22 @@ macro_rules! kind {
             Custom(CustomKind),
         }
 
-        /// The same without custom kinds, to count with.
+        /// A fieldless copy of `Kind` that provides the indexes.
         #[derive(Clone, Copy)]
         enum Place { $($typed,)* $($stored,)* Custom }
 
         impl Kind {
-            /// Every kind that Kubernetes has by itself.
+            /// All built-in kinds.
             pub const ALL: [Kind; Place::Custom as usize] =
                 [$(Kind::$typed,)* $(Kind::$stored,)*];
 
-            /// Names, scope, place in etcd.
+            /// Returns the kind's names, scope and etcd prefix.
             #[must_use]
-            pub const fn facts(self) -> &'static Facts {
+            pub const fn facts(self) -> &'static KindMetadata {
                 match self {
                     $(Kind::$typed => &<crate::api::$typed as Describe>::FACTS,)*
                     $(Kind::$stored => {
-                        const FACTS: Facts = facts!(
+                        const FACTS: KindMetadata = facts!(
                             $stored, $plural, $short, $version, $scope, $etcd, $counts, $effect
                         );
                         &FACTS
@@ -116,16 +114,16 @@ macro_rules! kind {
                 }
             }
 
-            /// The headings of its table, as `kubectl get` shows it.
+            /// Returns the column headings for `kubectl get`.
             #[must_use]
-            pub fn columns(self) -> Vec<Heading> {
+            pub fn columns(self) -> Vec<ColumnHeading> {
                 match self {
                     $(Kind::$typed => printer_columns::headings::<crate::api::$typed>(),)*
                     $(Kind::$stored)|* | Kind::Custom(_) => unstructured_columns::headings(self),
                 }
             }
 
-            /// The place in [`Kind::ALL`]-sized tables; custom kinds share the place behind it.
+            /// Returns the index in [`Kind::ALL`]. All custom kinds share the index after the last.
             #[must_use]
             pub const fn index(self) -> usize {
                 let place = match self {
@@ -140,47 +138,46 @@ macro_rules! kind {
 }
 each_kind!(kind);
 
-/// The kind of a custom resource; known by its API group and its name.
+/// The kind of a custom resource, identified by API group and name.
 #[derive(Clone, Copy, Debug)]
-pub struct CustomKind(&'static Facts);
+pub struct CustomKind(&'static KindMetadata);
 
 impl CustomKind {
-    /// The kind with these facts, made once for each definition that is read.
+    /// Creates a kind from its metadata. Called once for each definition that is read.
     ///
-    /// The facts are never freed: a kind is named from everywhere and copied like a number, and a
-    /// program meets few of them.
+    /// The metadata is leaked so that kinds can be `Copy`. A process has only a few kinds.
     #[must_use]
-    pub fn new(facts: Facts) -> Self {
+    pub fn new(facts: KindMetadata) -> Self {
         CustomKind(Box::leak(Box::new(facts)))
     }
 
-    /// The kind with facts that are written down here: one that a well-known add-on brings.
+    /// Creates a kind from static metadata, for well-known add-ons.
     #[must_use]
-    pub const fn known(facts: &'static Facts) -> Self {
+    pub const fn known(facts: &'static KindMetadata) -> Self {
         CustomKind(facts)
     }
 
-    /// A kind of which only version and name are known, as in an owner reference.
+    /// Creates a kind from only its API version and name, as in an owner reference.
     ///
-    /// Its plural and scope are guessed; a definition says them ([`CustomKind::defined`]).
-    /// Source: kubernetes/apimachinery:pkg/api/meta/restmapper.go `UnsafeGuessKindToResource`, which would
-    /// make `gatewaies` of a Gateway.
+    /// The plural and scope are guessed. Use [`CustomKind::defined`] if they are known.
+    /// Source: kubernetes/apimachinery:pkg/api/meta/restmapper.go `UnsafeGuessKindToResource`, except that it
+    /// pluralizes Gateway as `gatewaies`.
     #[must_use]
     pub fn named(api_version: &str, name: &str) -> Self {
         CustomKind::defined(api_version, name, &guessed_plural(name), true)
     }
 
-    /// The same for untrusted input: none when the kinds known to this process would take more than
-    /// a bounded amount of memory with it.
+    /// Like `named`, for untrusted input. Returns `None` if the kind would exceed the memory limit for
+    /// interned kinds.
     #[doc(hidden)]
     #[must_use]
     pub fn try_named(api_version: &str, name: &str) -> Option<Self> {
         let names = (api_version, name, &*guessed_plural(name), true);
-        interned_custom_kinds::has_room_for(names)
+        interned_custom_kinds::can_intern(names)
             .then(|| CustomKind(interned_custom_kinds::intern(names)))
     }
 
-    /// The kind that a CustomResourceDefinition brings.
+    /// Creates the kind that a CustomResourceDefinition defines.
     #[must_use]
     pub fn defined(api_version: &str, name: &str, plural: &str, namespaced: bool) -> Self {
         CustomKind(interned_custom_kinds::intern((api_version, name, plural, namespaced)))
@@ -251,21 +248,20 @@ impl Kind {
         self.facts().group()
     }
 
-    /// Whether its objects live in namespaces.
+    /// Whether the kind is namespaced.
     #[must_use]
     pub const fn is_namespaced(self) -> bool {
         self.facts().namespaced
     }
 
-    /// The kind called `name` in this version; a custom one when Kubernetes has none of that name
-    /// and group.
+    /// Resolves a kind by API version and name. Returns a custom kind if there is no such built-in one.
     #[must_use]
     pub fn in_version(api_version: &str, name: &str) -> Kind {
         let group = api_version.split_once('/').map_or("", |(group, _)| group);
         let known = Kind::ALL
             .into_iter()
             .find(|kind| kind.name() == name && (api_version.is_empty() || kind.group() == group));
-        // Those of a well-known add-on have a plural that cannot be guessed.
+        // Gateway API kinds have plurals that cannot be guessed.
         let known = known.or_else(|| {
             let is_version = |kind: &Kind| ["", kind.api_version()].contains(&api_version);
             gateway::KINDS.into_iter().find(|kind| kind.name() == name && is_version(kind))
@@ -283,14 +279,14 @@ impl fmt::Display for Kind {
 impl FromStr for Kind {
     type Err = ();
 
-    /// Reads a kind as people write it: `Pod`, `pod`, `pods`, `po`, `deploy`, `svc`.
+    /// Parses a kind, plural or short name, such as `Pod`, `pod`, `pods` or `po`.
     fn from_str(text: &str) -> Result<Kind, ()> {
         let lower = text.to_ascii_lowercase();
-        let is_meant = |kind: &Kind| {
-            let Facts { name, plural, short, .. } = kind.facts();
+        let matches = |kind: &Kind| {
+            let KindMetadata { name, plural, short, .. } = kind.facts();
             short.contains(&lower.as_str()) || lower == *plural || lower.eq_ignore_ascii_case(name)
         };
-        Kind::ALL.into_iter().chain(gateway::KINDS).find(is_meant).ok_or(())
+        Kind::ALL.into_iter().chain(gateway::KINDS).find(matches).ok_or(())
     }
 }
 
@@ -313,22 +309,22 @@ mod tests {
     use std::collections::BTreeSet;
 
     #[test]
-    fn every_kind_has_names_and_a_place_of_its_own() {
+    fn kind_names_etcd_prefixes_and_indexes_are_unique() {
         let all = || Kind::ALL.into_iter().map(Kind::facts);
         let count = Kind::ALL.len();
         assert_eq!(all().map(|facts| facts.name).collect::<BTreeSet<_>>().len(), count);
         assert_eq!(all().map(|facts| facts.etcd).collect::<BTreeSet<_>>().len(), count);
         let short: Vec<&str> = all().flat_map(|facts| facts.short).copied().collect();
         assert_eq!(short.iter().collect::<BTreeSet<_>>().len(), short.len());
-        for (place, kind) in Kind::ALL.into_iter().enumerate() {
-            assert_eq!(kind.index(), place);
+        for (index, kind) in Kind::ALL.into_iter().enumerate() {
+            assert_eq!(kind.index(), index);
             assert_eq!(kind.name().parse(), Ok(kind));
             assert_eq!(kind.plural().parse(), Ok(kind));
         }
     }
 
     #[test]
-    fn a_kind_of_another_group_is_a_custom_one() {
+    fn built_in_name_in_another_group_is_a_custom_kind() {
         assert_eq!(Kind::in_version("apps/v1", "StatefulSet"), Kind::StatefulSet);
         assert_eq!(Kind::in_version("", "Pod"), Kind::Pod);
         let knative = Kind::in_version("serving.knative.dev/v1", "Service");

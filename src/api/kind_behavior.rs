@@ -1,115 +1,115 @@
 //! The `Describe` trait: the kind-specific behavior that each kind's file implements.
 //!
-//! Whoever must treat all kinds alike asks these questions and names no kind. Each has an answer
-//! for kinds that have nothing to say to it.
+//! Generic code calls these methods instead of matching on kinds. Each method has a default for kinds that it
+//! does not apply to.
 
 use std::sync::Arc;
 
 use super::conditions::Conditions;
-use super::kind_metadata::Facts;
+use super::kind_metadata::KindMetadata;
 use super::pod::{PodSpec, PodTemplateSpec};
 use super::printer_columns::Column;
 use super::validation::FieldError;
 
-/// How far a workload is with its pods.
+/// The replica counts and rollout state of a workload.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub struct Progress {
-    /// How many it should have.
+pub struct WorkloadProgress {
+    /// The desired number of pods.
     pub wanted: i32,
-    /// How many there are.
+    /// The current number of pods.
     pub have: i32,
-    /// Those that are ready.
+    /// The number of ready pods.
     pub ready: i32,
-    /// Those that have been ready long enough.
+    /// The number of available pods.
     pub available: i32,
-    /// Those with the newest template.
+    /// The number of pods with the latest template.
     pub updated: i32,
-    /// Whether a rollout is over, as `kubectl rollout status` says.
+    /// Whether the rollout is complete, as defined by `kubectl rollout status`.
     pub rolled_out: bool,
 }
 
-/// The facts and rules of one kind.
+/// The metadata, defaulting and validation of one kind.
 ///
 /// Source of the names: kubernetes/apiserver:pkg/registry/rest/{create,update}.go.
 pub trait Describe: Clone + 'static {
-    /// Names, scope, place in etcd.
-    const FACTS: Facts;
+    /// The kind's names, scope and etcd prefix.
+    const FACTS: KindMetadata;
 
-    /// The columns of `kubectl get`; with none it lists name and age.
+    /// The columns of `kubectl get`. If empty, name and age are shown.
     const COLUMNS: &'static [Column<Self>] = &[];
 
     /// About how many bytes an object takes in etcd.
     ///
-    /// Simplified: a typical size; nobody serialises objects inside a run.
+    /// Simplified: this is an estimate, because objects are not serialized during a run.
     const TYPICAL_SIZE: usize = 500;
 
-    /// Its status conditions.
+    /// Returns the status conditions.
     fn conditions(&self) -> Option<&Conditions> {
         None
     }
 
-    /// Its status conditions, to change.
+    /// Returns the status conditions mutably.
     fn conditions_mut(&mut self) -> Option<&mut Conditions> {
         None
     }
 
-    /// The template that pods are made from.
+    /// Returns the pod template.
     fn template(&self) -> Option<&PodTemplateSpec> {
         None
     }
 
-    /// The spec of the pod that it is or makes, and where that stands in the object's JSON.
+    /// Returns the spec of the pod or pod template, with its JSON path.
     fn pod_spec(&self) -> Option<(&'static [&'static str], &PodSpec)> {
         Some((&["spec", "template", "spec"], &self.template()?.spec))
     }
 
-    /// The spec of the pod that it is or makes, to change.
+    /// Returns the spec of the pod or pod template mutably.
     fn pod_spec_mut(&mut self) -> Option<&mut PodSpec> {
         None
     }
 
-    /// The wanted number of replicas, of kinds with a `scale` subresource.
+    /// Returns the desired replica count, for kinds with a `scale` subresource.
     fn replicas(&self) -> Option<i32> {
         None
     }
 
-    /// Sets the wanted number of replicas; whether there is one.
+    /// Sets the desired replica count. Returns `false` if the kind has none.
     fn set_replicas(&mut self, _replicas: i32) -> bool {
         false
     }
 
-    /// How far it is with its pods, of kinds that make and replace pods.
-    fn progress(&self) -> Option<Progress> {
+    /// Returns the rollout progress, for workload kinds.
+    fn progress(&self) -> Option<WorkloadProgress> {
         None
     }
 
-    /// A new object gets the status that the server gives it, not the one that was sent.
+    /// Resets the status of a new object, discarding the one sent by the client.
     fn prepare_for_create(&mut self) {}
 
-    /// A write of the main part keeps what is not its own, such as addresses that were given.
+    /// Preserves server-managed fields, such as allocated addresses, on update.
     fn prepare_for_update(&mut self, _stored: &Self) {}
 
-    /// Takes over the status of `from`, and nothing else.
+    /// Copies the status of `from`.
     fn take_status(&mut self, _from: &Self) {}
 
-    /// Whether the wanted states are the same.
+    /// Whether the specs are equal.
     fn same_spec(&self, _other: &Self) -> bool {
         true
     }
 
-    /// Fills in what nobody stated; an object that lacks nothing stays shared.
+    /// Applies defaults. The object is copied only if it changes.
     fn complete(_this: &mut Arc<Self>) {}
 
-    /// Finds everything that is wrong with it, but for its metadata.
+    /// Validates the object, except for its metadata.
     fn check(&self, _errors: &mut Vec<FieldError>) {}
 
-    /// Finds everything that is wrong with it as a change of `stored`.
+    /// Validates the object as an update of `stored`.
     fn check_update(&self, _stored: &Self, errors: &mut Vec<FieldError>) {
         self.check(errors);
     }
 }
 
-/// The answers of a kind whose status has conditions.
+/// Implements the `Describe` methods for a status with conditions.
 macro_rules! status_with_conditions {
     () => {
         fn conditions(&self) -> Option<&$crate::api::Conditions> {
@@ -127,7 +127,7 @@ macro_rules! status_with_conditions {
 }
 pub(super) use status_with_conditions;
 
-/// The answers of a kind that makes pods from a template, in the number of its replicas.
+/// Implements the `Describe` methods for a kind with a pod template and a replica count.
 macro_rules! replicas_of_a_template {
     () => {
         fn template(&self) -> Option<&$crate::api::PodTemplateSpec> {

@@ -1,36 +1,36 @@
 //! Static metadata of a kind, the same for all its objects.
 
-/// What the simulated cluster does with the objects of a kind.
+/// Whether objects of a kind are simulated or only stored.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-pub enum Effect {
-    /// Its components act on them as the real ones do.
+pub enum KindSupport {
+    /// Components act on the objects as in a real cluster.
     Simulated,
-    /// They are kept; nothing that a run shows depends on them.
+    /// The objects are stored but do not affect the simulation.
     Stored,
 }
 
-/// The names of a kind and where its objects live.
+/// The names, scope and etcd prefix of a kind.
 #[derive(Clone, Copy, Debug)]
-pub struct Facts {
+pub struct KindMetadata {
     /// The value of `kind:`.
     pub name: &'static str,
     /// The name in paths: `pods`.
     pub plural: &'static str,
-    /// What kubectl takes for it, too: `po`.
+    /// The short names that kubectl accepts, such as `po`.
     pub short: &'static [&'static str],
     /// The value of `apiVersion:`.
     pub api_version: &'static str,
-    /// Whether its objects live in namespaces.
+    /// Whether the kind is namespaced.
     pub namespaced: bool,
-    /// The prefix of its objects in etcd, with the last slash.
+    /// The etcd key prefix, including the trailing slash.
     pub etcd: &'static str,
     /// Whether changes of the spec are counted in `metadata.generation`.
     pub counts_generations: bool,
-    /// What acts on them.
-    pub effect: Effect,
+    /// Whether the objects are simulated or only stored.
+    pub effect: KindSupport,
 }
 
-impl Facts {
+impl KindMetadata {
     /// The API group; empty for the core group.
     #[inline]
     #[must_use]
@@ -40,23 +40,21 @@ impl Facts {
     }
 }
 
-/// Objects live in namespaces.
 pub(super) const NAMESPACED: bool = true;
-/// Objects belong to the whole cluster.
 pub(super) const CLUSTER: bool = false;
 /// `metadata.generation` counts changes of the spec.
 pub(super) const COUNTED: bool = true;
 /// `metadata.generation` stays unset.
 pub(super) const UNCOUNTED: bool = false;
 
-/// The facts of a kind in one line: kind, plural, short names, version, scope, place in etcd below
-/// `/registry/`, whether generations are counted, effect.
+/// Builds a kind's metadata from its name, plural, short names, version, scope, etcd prefix under
+/// `/registry/`, generation counting and level of support.
 macro_rules! facts {
     (
         $kind:ident, $plural:literal, [$($short:literal),*], $version:literal,
         $scope:ident, $etcd:literal, $counts:ident, $effect:ident
     ) => {
-        $crate::api::kind_metadata::Facts {
+        $crate::api::kind_metadata::KindMetadata {
             name: stringify!($kind),
             plural: $plural,
             short: &[$($short),*],
@@ -64,8 +62,11 @@ macro_rules! facts {
             namespaced: $crate::api::facts::$scope,
             etcd: concat!("/registry/", $etcd, "/"),
             counts_generations: $crate::api::facts::$counts,
-            effect: $crate::api::kind_metadata::Effect::$effect,
+            effect: $crate::api::kind_metadata::KindSupport::$effect,
         }
     };
 }
 pub(super) use facts;
+
+#[doc(hidden)]
+pub use crate::aliases::kind_metadata::*;

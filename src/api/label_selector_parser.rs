@@ -11,7 +11,7 @@ use super::meta::Str;
 use super::name_syntax::{is_label_value, is_qualified_name};
 use crate::kernel::OrderedSet;
 
-/// How one requirement of a typed selector compares.
+/// The operator of a selector requirement.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum SelectorOp {
     /// `x in (a,b)`
@@ -34,7 +34,7 @@ pub enum SelectorOp {
     LessThan,
 }
 
-/// What is wrong with a requirement, and at which field of it.
+/// An invalid requirement, with the name of the offending field.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum RequirementError {
     /// A value that is not allowed.
@@ -43,10 +43,10 @@ pub enum RequirementError {
     NotSupported(String),
 }
 
-/// One requirement of a typed selector.
+/// One requirement of a parsed selector.
 ///
-/// Two are equal when their values stand in the same order: a text that is read gives them sorted
-/// and each once, an object gives them as they were written.
+/// Equality depends on the order of the values. The parser sorts and deduplicates them; values from an object
+/// keep their order.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct SelectorRequirement {
     key: Str,
@@ -54,13 +54,13 @@ pub struct SelectorRequirement {
     values: Vec<Str>,
 }
 
-/// Requirements that must all hold, sorted by key; none at all selects everything.
+/// A conjunction of requirements, sorted by key. An empty selector matches everything.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Selector {
     requirements: Vec<SelectorRequirement>,
 }
 
-/// Why a text is no selector.
+/// An error from parsing a selector.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct SelectorError(String);
 
@@ -99,9 +99,9 @@ impl SelectorOp {
 }
 
 impl SelectorRequirement {
-    /// A checked requirement; `op` by its name in the API.
+    /// Validates and creates a requirement. `op` is the operator's API name.
     ///
-    /// Errors: the field that is wrong, as upstream names it.
+    /// Errors: the invalid field, named as upstream does.
     pub fn new(key: &str, op: &str, values: &[Str]) -> Result<Self, RequirementError> {
         let invalid = |field: String| Err(RequirementError::Invalid(field));
         if !is_qualified_name(key) {
@@ -123,12 +123,12 @@ impl SelectorRequirement {
             return invalid("values".into());
         }
         let numeric = matches!(op, SelectorOp::GreaterThan | SelectorOp::LessThan);
-        for (place, value) in values.iter().enumerate() {
+        for (index, value) in values.iter().enumerate() {
             if numeric && value.parse::<i64>().is_err() {
-                return invalid(format!("values[{place}]"));
+                return invalid(format!("values[{index}]"));
             }
             if !is_label_value(value) {
-                return invalid(format!("values[{place}][{key}]"));
+                return invalid(format!("values[{index}][{key}]"));
             }
         }
         Ok(SelectorRequirement { key: key.into(), op, values: values.to_vec() })
@@ -146,7 +146,7 @@ impl SelectorRequirement {
         self.op
     }
 
-    /// The values, as they were given.
+    /// Returns the values in their original order.
     pub fn values(&self) -> impl Iterator<Item = &Str> {
         self.values.iter()
     }
@@ -199,7 +199,7 @@ impl Selector {
         Selector { requirements }
     }
 
-    /// The requirements, sorted by key when the selector was read from a text.
+    /// Returns the requirements, which are sorted by key if the selector was parsed.
     #[must_use]
     pub fn requirements(&self) -> &[SelectorRequirement] {
         &self.requirements
@@ -223,146 +223,156 @@ impl FromStr for Selector {
     type Err = SelectorError;
 
     fn from_str(text: &str) -> Result<Selector, SelectorError> {
-        let mut parser = Parser { tokens: tokens(text), at: 0 };
-        let mut requirements = parser.selector()?;
-        requirements.sort_by(|one, two| one.key.cmp(&two.key));
+        let mut parser = SelectorParser { tokens: tokenize(text), position: 0 };
+        let mut requirements = parser.parse_selector()?;
+        requirements.sort_by(|a, b| a.key.cmp(&b.key));
         Ok(Selector { requirements })
     }
 }
 
-/// A piece of a selector's text.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Token<'a> {
+enum SelectorToken<'a> {
     /// A key, a value, or the words `in` and `notin`.
     Word(&'a str),
     /// `=`, `==`, `!=`, `!`, `>`, `<`, `(`, `)`, `,`
-    Sign(&'a str),
-    /// Signs that mean nothing together.
-    Nonsense(&'a str),
-    /// Nothing more.
+    Symbol(&'a str),
+    /// An unrecognized symbol.
+    Invalid(&'a str),
     End,
 }
 
-/// Cuts a text into tokens.
-fn tokens(text: &str) -> Vec<Token<'_>> {
-    const SIGNS: [&str; 9] = ["==", "!=", "=", "!", ">", "<", "(", ")", ","];
-    let is_sign = |c: char| "=!(),><".contains(c);
+fn tokenize(text: &str) -> Vec<SelectorToken<'_>> {
+    const SYMBOLS: [&str; 9] = ["==", "!=", "=", "!", ">", "<", "(", ")", ","];
+    let is_symbol = |c: char| "=!(),><".contains(c);
     let is_space = |c: char| " \t\r\n".contains(c);
     let mut rest = text;
-    let mut found = Vec::new();
+    let mut tokens = Vec::new();
     loop {
         rest = rest.trim_start_matches(is_space);
         let Some(first) = rest.chars().next() else {
-            found.push(Token::End);
-            return found;
+            tokens.push(SelectorToken::End);
+            return tokens;
         };
-        if is_sign(first) {
-            let sign = SIGNS.into_iter().find(|sign| rest.starts_with(sign));
-            let length = sign.map_or(first.len_utf8(), str::len);
+        if is_symbol(first) {
+            let symbol = SYMBOLS.into_iter().find(|symbol| rest.starts_with(symbol));
+            let length = symbol.map_or(first.len_utf8(), str::len);
             let (piece, tail) = rest.split_at(length);
-            found.push(if sign.is_some() { Token::Sign(piece) } else { Token::Nonsense(piece) });
+            tokens.push(if symbol.is_some() {
+                SelectorToken::Symbol(piece)
+            } else {
+                SelectorToken::Invalid(piece)
+            });
             rest = tail;
         } else {
-            let end = rest.find(|c| is_sign(c) || is_space(c)).unwrap_or(rest.len());
+            let end = rest.find(|c| is_symbol(c) || is_space(c)).unwrap_or(rest.len());
             let (piece, tail) = rest.split_at(end);
-            found.push(Token::Word(piece));
+            tokens.push(SelectorToken::Word(piece));
             rest = tail;
         }
     }
 }
 
-/// Reads tokens one after the other.
-struct Parser<'a> {
-    tokens: Vec<Token<'a>>,
-    at: usize,
+struct SelectorParser<'a> {
+    tokens: Vec<SelectorToken<'a>>,
+    position: usize,
 }
 
-impl<'a> Parser<'a> {
-    fn peek(&self) -> Token<'a> {
-        self.tokens.get(self.at).copied().unwrap_or(Token::End)
+impl<'a> SelectorParser<'a> {
+    fn peek(&self) -> SelectorToken<'a> {
+        self.tokens.get(self.position).copied().unwrap_or(SelectorToken::End)
     }
 
-    fn next(&mut self) -> Token<'a> {
+    fn next(&mut self) -> SelectorToken<'a> {
         let token = self.peek();
-        self.at += 1;
+        self.position += 1;
         token
     }
 
-    fn selector(&mut self) -> Result<Vec<SelectorRequirement>, SelectorError> {
+    fn parse_selector(&mut self) -> Result<Vec<SelectorRequirement>, SelectorError> {
         let mut requirements = Vec::new();
-        if self.peek() == Token::End {
+        if self.peek() == SelectorToken::End {
             return Ok(requirements);
         }
         loop {
-            if !matches!(self.peek(), Token::Word(_) | Token::Sign("!")) {
+            if !matches!(self.peek(), SelectorToken::Word(_) | SelectorToken::Symbol("!")) {
                 return Err(unexpected(self.peek(), "an identifier or '!'"));
             }
-            requirements.push(self.requirement()?);
+            requirements.push(self.parse_requirement()?);
             match self.next() {
-                Token::End => return Ok(requirements),
-                Token::Sign(",") => {}
-                other @ (Token::Word(_) | Token::Sign(_) | Token::Nonsense(_)) => {
+                SelectorToken::End => return Ok(requirements),
+                SelectorToken::Symbol(",") => {}
+                other @ (SelectorToken::Word(_)
+                | SelectorToken::Symbol(_)
+                | SelectorToken::Invalid(_)) => {
                     return Err(unexpected(other, "',' or the end"));
                 }
             }
         }
     }
 
-    fn requirement(&mut self) -> Result<SelectorRequirement, SelectorError> {
-        let negated = self.peek() == Token::Sign("!");
+    fn parse_requirement(&mut self) -> Result<SelectorRequirement, SelectorError> {
+        let negated = self.peek() == SelectorToken::Symbol("!");
         if negated {
             self.next();
         }
-        let Token::Word(key) = self.next() else {
+        let SelectorToken::Word(key) = self.next() else {
             return Err(SelectorError("an identifier was expected after '!'".into()));
         };
         let (op, values) = if negated {
             (SelectorOp::DoesNotExist, Vec::new())
-        } else if matches!(self.peek(), Token::End | Token::Sign(",")) {
+        } else if matches!(self.peek(), SelectorToken::End | SelectorToken::Symbol(",")) {
             (SelectorOp::Exists, Vec::new())
         } else {
-            let op = self.operator()?;
+            let op = self.parse_operator()?;
             let listed = matches!(op, SelectorOp::In | SelectorOp::NotIn);
-            (op, if listed { self.list()? } else { vec![self.value()?] })
+            (op, if listed { self.parse_value_list()? } else { vec![self.parse_value()?] })
         };
         let values: OrderedSet<Str> = values.into_iter().map(Str::from).collect();
         let values: Vec<Str> = values.into_iter().collect();
         SelectorRequirement::new(key, op.name(), &values)
-            .map_err(|why| SelectorError(format!("{key}: {why:?}")))
+            .map_err(|error| SelectorError(format!("{key}: {error:?}")))
     }
 
-    fn operator(&mut self) -> Result<SelectorOp, SelectorError> {
+    fn parse_operator(&mut self) -> Result<SelectorOp, SelectorError> {
         Ok(match self.next() {
-            Token::Word("in") => SelectorOp::In,
-            Token::Word("notin") => SelectorOp::NotIn,
-            Token::Sign("=") => SelectorOp::Equals,
-            Token::Sign("==") => SelectorOp::DoubleEquals,
-            Token::Sign("!=") => SelectorOp::NotEquals,
-            Token::Sign(">") => SelectorOp::GreaterThan,
-            Token::Sign("<") => SelectorOp::LessThan,
-            other @ (Token::Word(_) | Token::Sign(_) | Token::Nonsense(_) | Token::End) => {
+            SelectorToken::Word("in") => SelectorOp::In,
+            SelectorToken::Word("notin") => SelectorOp::NotIn,
+            SelectorToken::Symbol("=") => SelectorOp::Equals,
+            SelectorToken::Symbol("==") => SelectorOp::DoubleEquals,
+            SelectorToken::Symbol("!=") => SelectorOp::NotEquals,
+            SelectorToken::Symbol(">") => SelectorOp::GreaterThan,
+            SelectorToken::Symbol("<") => SelectorOp::LessThan,
+            other @ (SelectorToken::Word(_)
+            | SelectorToken::Symbol(_)
+            | SelectorToken::Invalid(_)
+            | SelectorToken::End) => {
                 return Err(unexpected(other, "in, notin, =, ==, !=, > or <"));
             }
         })
     }
 
-    /// The single value behind `=` and its like; nothing there means an empty value.
-    fn value(&mut self) -> Result<&'a str, SelectorError> {
+    /// Parses the value after an operator such as `=`. A missing value is the empty string.
+    fn parse_value(&mut self) -> Result<&'a str, SelectorError> {
         match self.peek() {
-            Token::End | Token::Sign(",") => Ok(""),
-            Token::Word(value) => {
+            SelectorToken::End | SelectorToken::Symbol(",") => Ok(""),
+            SelectorToken::Word(value) => {
                 self.next();
                 Ok(value)
             }
-            other @ (Token::Sign(_) | Token::Nonsense(_)) => Err(unexpected(other, "a value")),
+            other @ (SelectorToken::Symbol(_) | SelectorToken::Invalid(_)) => {
+                Err(unexpected(other, "a value"))
+            }
         }
     }
 
-    /// The values in parentheses; a comma without a neighbour means an empty value.
-    fn list(&mut self) -> Result<Vec<&'a str>, SelectorError> {
+    /// Parses a parenthesized list. A missing item is the empty string.
+    fn parse_value_list(&mut self) -> Result<Vec<&'a str>, SelectorError> {
         match self.next() {
-            Token::Sign("(") => {}
-            other @ (Token::Word(_) | Token::Sign(_) | Token::Nonsense(_) | Token::End) => {
+            SelectorToken::Symbol("(") => {}
+            other @ (SelectorToken::Word(_)
+            | SelectorToken::Symbol(_)
+            | SelectorToken::Invalid(_)
+            | SelectorToken::End) => {
                 return Err(unexpected(other, "'('"));
             }
         }
@@ -370,23 +380,26 @@ impl<'a> Parser<'a> {
         let mut after_comma = true;
         loop {
             match self.next() {
-                Token::Word(value) if after_comma => {
+                SelectorToken::Word(value) if after_comma => {
                     values.push(value);
                     after_comma = false;
                 }
-                Token::Sign(",") => {
+                SelectorToken::Symbol(",") => {
                     if after_comma {
                         values.push("");
                     }
                     after_comma = true;
                 }
-                Token::Sign(")") => {
+                SelectorToken::Symbol(")") => {
                     if after_comma {
                         values.push("");
                     }
                     return Ok(values);
                 }
-                other @ (Token::Word(_) | Token::Sign(_) | Token::Nonsense(_) | Token::End) => {
+                other @ (SelectorToken::Word(_)
+                | SelectorToken::Symbol(_)
+                | SelectorToken::Invalid(_)
+                | SelectorToken::End) => {
                     return Err(unexpected(other, "',' or ')'"));
                 }
             }
@@ -394,10 +407,12 @@ impl<'a> Parser<'a> {
     }
 }
 
-fn unexpected(found: Token<'_>, expected: &str) -> SelectorError {
+fn unexpected(found: SelectorToken<'_>, expected: &str) -> SelectorError {
     let found = match found {
-        Token::Word(text) | Token::Sign(text) | Token::Nonsense(text) => text,
-        Token::End => "",
+        SelectorToken::Word(text) | SelectorToken::Symbol(text) | SelectorToken::Invalid(text) => {
+            text
+        }
+        SelectorToken::End => "",
     };
     SelectorError(format!("found '{found}', expected: {expected}"))
 }
@@ -407,30 +422,30 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_selector_is_spelled_as_it_was_read() {
+    fn selector_round_trips_through_display() {
         for text in ["x!=a,y=b", "x=", "x in (a,b),!y", "x>1,z<5", ""] {
             assert_eq!(text.parse::<Selector>().map(|s| s.to_string()), Ok(text.to_owned()));
         }
     }
 
     #[test]
-    fn requirements_of_one_key_keep_their_order_and_values_their_number() {
+    fn display_keeps_same_key_order_and_duplicate_values() {
         // Source: kubernetes/apimachinery:pkg/labels/selector_test.go `TestToString`.
-        let one = |key, op, values: &[&str]| {
+        let term = |key, op, values: &[&str]| {
             let values: Vec<Str> = values.iter().map(|value| Str::from(*value)).collect();
             SelectorRequirement::new(key, op, &values).expect("well formed")
         };
-        let twice = Selector::of(vec![one("z", "!=", &["a"]), one("z", "exists", &[])]);
+        let twice = Selector::of(vec![term("z", "!=", &["a"]), term("z", "exists", &[])]);
         assert_eq!(twice.to_string(), "z!=a,z");
         assert_eq!("z!=a,y,z".parse::<Selector>().unwrap().to_string(), "y,z!=a,z");
         // Source: the same, `TestSafeSort`.
-        let given = one("x", "in", &["foo", "bar", "foo"]);
-        assert_eq!(given.to_string(), "x in (bar,foo,foo)");
-        assert_ne!(given, one("x", "in", &["bar", "foo", "foo"]));
+        let unsorted = term("x", "in", &["foo", "bar", "foo"]);
+        assert_eq!(unsorted.to_string(), "x in (bar,foo,foo)");
+        assert_ne!(unsorted, term("x", "in", &["bar", "foo", "foo"]));
     }
 
     #[test]
-    fn what_is_no_selector_is_refused() {
+    fn rejects_invalid_selectors() {
         for text in ["x=a||y=b", "x==a==b", "x,,y", "x nott in (y)", "a in (xyz abc)", "("] {
             assert!(text.parse::<Selector>().is_err(), "{text}");
         }

@@ -1,7 +1,7 @@
 //! Label sets and the selectors over them.
 //!
-//! A set is shared (pods of one template carry the very same one), since 150,000 pods are
-//! selected far more often than relabelled.
+//! Sets are shared, so all pods of a template point to the same one. With 150,000 pods, labels are matched
+//! far more often than they change.
 
 use std::hash::{Hash, Hasher};
 use std::sync::Arc;
@@ -11,16 +11,19 @@ use serde::{Deserialize, Serialize, Serializer};
 use super::meta::Str;
 use crate::kernel::OrderedMap;
 
+#[doc(hidden)]
+pub use crate::aliases::labels::*;
+
 /// A set of `key: value` pairs, sorted by key; also used for annotations and node selectors.
 ///
 /// Most objects have no annotations, many no labels: an empty set takes no memory.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(from = "OrderedMap<Str, Str>")]
-pub struct Labels(#[serde(serialize_with = "as_map")] Option<Arc<Vec<(Str, Str)>>>);
+pub struct Labels(#[serde(serialize_with = "serialize_as_map")] Option<Arc<Vec<(Str, Str)>>>);
 
 impl From<OrderedMap<Str, Str>> for Labels {
     fn from(pairs: OrderedMap<Str, Str>) -> Self {
-        Labels::of(pairs.into_iter().collect())
+        Labels::from_sorted(pairs.into_iter().collect())
     }
 }
 
@@ -30,7 +33,7 @@ impl Hash for Labels {
     }
 }
 
-fn as_map<S: Serializer>(
+fn serialize_as_map<S: Serializer>(
     pairs: &Option<Arc<Vec<(Str, Str)>>>,
     serializer: S,
 ) -> Result<S::Ok, S::Error> {
@@ -39,11 +42,11 @@ fn as_map<S: Serializer>(
 }
 
 impl Labels {
-    /// No pair at all.
+    /// The empty set.
     pub const EMPTY: Labels = Labels(None);
 
-    /// These pairs, which must be sorted by key, each key once.
-    fn of(pairs: Vec<(Str, Str)>) -> Self {
+    /// `pairs` must be sorted by key and have no duplicate keys.
+    fn from_sorted(pairs: Vec<(Str, Str)>) -> Self {
         Labels((!pairs.is_empty()).then(|| Arc::new(pairs)))
     }
 
@@ -52,7 +55,7 @@ impl Labels {
         self.0.as_ref().map_or(&[], |pairs| pairs.as_slice())
     }
 
-    /// Whether there is no pair.
+    /// Whether the set is empty.
     #[inline]
     #[must_use]
     pub fn is_empty(&self) -> bool {
@@ -63,8 +66,8 @@ impl Labels {
     #[inline]
     #[must_use]
     pub fn get(&self, key: &str) -> Option<&Str> {
-        // There are few, and texts of different lengths are told apart at once.
-        self.pairs().iter().find(|(own, _)| own == key).map(|(_, value)| value)
+        // A linear search is fast: sets are small, and most keys differ in length.
+        self.pairs().iter().find(|(name, _)| name == key).map(|(_, value)| value)
     }
 
     /// All pairs, sorted by key.
@@ -72,37 +75,37 @@ impl Labels {
         self.pairs().iter().map(|(key, value)| (key, value))
     }
 
-    /// How many pairs there are.
+    /// Returns the number of pairs.
     #[must_use]
     pub fn len(&self) -> usize {
         self.pairs().len()
     }
 
-    /// The same set with one pair more, or changed.
+    /// Returns a copy with `key` set to `value`.
     #[must_use]
     pub fn with(&self, key: impl Into<Str>, value: impl Into<Str>) -> Labels {
         let (key, value) = (key.into(), value.into());
         let mut pairs = self.pairs().to_vec();
-        match pairs.binary_search_by(|(own, _)| own.cmp(&key)) {
-            Ok(place) => pairs[place].1 = value,
-            Err(place) => pairs.insert(place, (key, value)),
+        match pairs.binary_search_by(|(name, _)| name.cmp(&key)) {
+            Ok(index) => pairs[index].1 = value,
+            Err(index) => pairs.insert(index, (key, value)),
         }
-        Labels::of(pairs)
+        Labels::from_sorted(pairs)
     }
 
-    /// The same set without `key`.
+    /// Returns a copy without `key`.
     #[must_use]
     pub fn without(&self, key: &str) -> Labels {
-        Labels::of(self.pairs().iter().filter(|(own, _)| own != key).cloned().collect())
+        Labels::from_sorted(self.pairs().iter().filter(|(name, _)| name != key).cloned().collect())
     }
 
-    /// Whether every pair of `wanted` is in this set (an empty `wanted` is in every set).
+    /// Whether every pair of `subset` is in this set (an empty `subset` is in every set).
     #[inline]
     #[must_use]
-    pub fn contains_all(&self, wanted: &Labels) -> bool {
-        match (&self.0, &wanted.0) {
-            (Some(own), Some(wanted)) if Arc::ptr_eq(own, wanted) => true,
-            _ => wanted.iter().all(|(key, value)| self.get(key) == Some(value)),
+    pub fn contains_all(&self, subset: &Labels) -> bool {
+        match (&self.0, &subset.0) {
+            (Some(pairs), Some(subset)) if Arc::ptr_eq(pairs, subset) => true,
+            _ => subset.iter().all(|(key, value)| self.get(key) == Some(value)),
         }
     }
 }
@@ -114,14 +117,14 @@ impl<K: Into<Str>, V: Into<Str>> FromIterator<(K, V)> for Labels {
     }
 }
 
-/// How a requirement compares.
+/// The operator of a requirement.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub enum Operator {
-    /// The value is one of the list.
+    /// The value is in the list.
     In,
-    /// The key is missing or its value is none of the list.
+    /// The key is missing or its value is not in the list.
     NotIn,
-    /// The key is there.
+    /// The key is present.
     Exists,
     /// The key is missing.
     DoesNotExist,
@@ -134,18 +137,19 @@ pub enum Operator {
 /// One requirement on a label set.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
-pub struct Requirement {
-    /// Which label.
+#[serde(rename = "Requirement")]
+pub struct LabelRequirement {
+    /// The label key.
     #[serde(default)]
     pub key: Str,
-    /// How it compares.
+    /// The comparison operator.
     pub operator: Operator,
-    /// With what.
+    /// The values to compare with.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub values: Vec<Str>,
 }
 
-impl Requirement {
+impl LabelRequirement {
     /// Whether `labels` meet this requirement.
     #[must_use]
     pub fn matches(&self, labels: &Labels) -> bool {
@@ -155,7 +159,7 @@ impl Requirement {
     /// Whether a label with `value` (or without any) meets this requirement.
     #[must_use]
     pub fn matches_value(&self, value: Option<&str>) -> bool {
-        let listed = |value: &str| self.values.iter().any(|known| known == value);
+        let listed = |value: &str| self.values.iter().any(|entry| entry == value);
         let integers = || {
             let bound: i64 = self.values.first()?.parse().ok()?;
             Some((value?.parse::<i64>().ok()?, bound))
@@ -171,18 +175,18 @@ impl Requirement {
     }
 }
 
-/// A selector as it stands in manifests: all pairs and all expressions must hold.
+/// A label selector in manifest form. All labels and expressions must match.
 ///
 /// An empty selector selects everything; a missing one (`Option::None`) nothing.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
 pub struct LabelSelector {
-    /// Pairs that must be there.
+    /// The labels that must be present.
     #[serde(skip_serializing_if = "Labels::is_empty")]
     pub match_labels: Labels,
     /// Requirements that must hold.
     #[serde(skip_serializing_if = "Vec::is_empty")]
-    pub match_expressions: Vec<Requirement>,
+    pub match_expressions: Vec<LabelRequirement>,
 }
 
 impl LabelSelector {
@@ -192,7 +196,7 @@ impl LabelSelector {
         LabelSelector { match_labels, match_expressions: Vec::new() }
     }
 
-    /// Whether it selects everything.
+    /// Whether the selector is empty and so matches everything.
     #[must_use]
     pub fn is_empty(&self) -> bool {
         self.match_labels.is_empty() && self.match_expressions.is_empty()

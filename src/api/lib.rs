@@ -7,15 +7,15 @@
 //! | file | what lives there |
 //! |---|---|
 //! | `kind` | [`Kind`]: the list of all kinds |
-//! | `interned_custom_kinds` | the facts of custom kinds, allocated once each |
+//! | `interned_custom_kinds` | interned metadata of custom kinds |
 //! | `kind_metadata` `kind_behavior` `printer_columns` | per-kind names, defaults, validation and table columns |
 //! | `hpa_columns` `unstructured_columns` | the longer `kubectl get` tables |
 //! | `object` | [`Object`], [`Resource`]: any object, and the common interface |
 //! | `cel` | the language of admission policies |
 //! | `json_deserializer` `omitempty_numbers` | reads typed values from JSON · numbers that JSON omits while they are zero |
-//! | `unsimulated_fields` `unstructured` | what was written and is not simulated: fields, and whole objects |
-//! | `custom_resources` | what a CustomResourceDefinition asks of the objects of its kind |
-//! | `defaulting` `service_defaults` `validation` | what the API server fills in, and what it refuses |
+//! | `unsimulated_fields` `unstructured` | fields and objects that are stored but not simulated |
+//! | `custom_resources` | schema validation of custom resources |
+//! | `defaulting` `service_defaults` `validation` | API server defaulting and validation |
 //! | `meta` | names, uids, versions, owners, time |
 //! | `labels` | label sets and selectors in manifests |
 //! | `label_selector_parser` | label selector strings |
@@ -27,7 +27,7 @@
 //! | `borrowed_object_key` | look-ups by namespace and name without an owned key |
 //! | `pods` `pod_security` | the Pod and the parts of its spec and status · the Pod Security Standards |
 //! | `nodes` | nodes, their selectors, features and devices |
-//! | `apps` `batch` | the workloads: Deployments and their like · Jobs, CronJobs and schedules |
+//! | `apps` `batch` | Deployments and other workloads · Jobs, CronJobs and schedules |
 //! | `networking` | Services, Ingresses, network policies and the Gateway API |
 //! | `storage` | volumes, claims, storage classes and attachments |
 //! | `limits` | quotas, LimitRanges, disruption budgets and priorities |
@@ -41,11 +41,12 @@
 
 #![warn(missing_docs)]
 
-// A package of its own; its paths are spelled as in the other packages.
+// Lets this package use the same `api::` paths as the other packages.
 extern crate self as api;
 use prova_kernel as kernel;
 
 mod aliases;
+#[expect(missing_docs, reason = "its modules are re-exported as hidden")]
 mod apps;
 #[doc(hidden)]
 pub mod base64;
@@ -110,6 +111,7 @@ pub use storage::{
     persistent_volume_source as volume_source, storage_class, volume_attachment,
 };
 
+#[doc(hidden)]
 pub use crate::aliases::root::*;
 
 pub use borrowed_object_key::KeyRef;
@@ -123,9 +125,9 @@ pub use horizontal_pod_autoscaler::HorizontalPodAutoscaler;
 pub use intstr::IntOrString;
 pub use job::Job;
 pub use kind::{CustomKind, Kind};
-pub use kind_behavior::{Describe, Progress};
-pub use kind_metadata::{Effect, Facts};
-pub use labels::{LabelSelector, Labels, Operator, Requirement};
+pub use kind_behavior::{Describe, WorkloadProgress};
+pub use kind_metadata::{KindMetadata, KindSupport};
+pub use labels::{LabelRequirement, LabelSelector, Labels, Operator};
 pub use limit_range::LimitRange;
 pub use meta::{ObjectKey, ObjectMeta, OwnerReference, Str, Time, Uid};
 pub use node::{Node, Taint, TaintEffect};
@@ -145,6 +147,6 @@ pub use small_core_kinds::{
 };
 pub use stateful_set::StatefulSet;
 pub use storage_class::StorageClass;
-pub use unsimulated_fields::Rest;
-pub use unstructured::{Definition, Stored};
+pub use unsimulated_fields::RawFields;
+pub use unstructured::{CrdSummary, Unstructured};
 pub use volume_attachment::{CSINode, VolumeAttachment};

@@ -11,25 +11,23 @@ use crate::kernel::{Few, SimTime};
 use super::kind::Kind;
 use super::labels::Labels;
 use super::time_zone;
-use super::unsimulated_fields::Rest;
+use super::unsimulated_fields::RawFields;
 
-/// A short shared text: cloning copies a pointer, a literal costs nothing.
+/// A reference-counted string. Cloning is cheap, and literals do not allocate.
 pub type Str = arcstr::ArcStr;
 
-/// The moment that virtual time zero stands for in timestamps: 2026-01-01T00:00:00Z.
+/// The timestamp of virtual time zero: 2026-01-01T00:00:00Z.
 pub const EPOCH_UNIX_SECS: u64 = 1_767_225_600;
 
-/// Nanoseconds in a second.
-const NANOS: u64 = 1_000_000_000;
+const NANOS_PER_SEC: u64 = 1_000_000_000;
 
-/// A timestamp in an object; RFC 3339 in JSON, virtual time inside.
+/// A timestamp, stored as virtual time and serialized as RFC 3339.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Time(pub SimTime);
 
-/// The identity of one object over its whole life; never reused.
+/// The unique identifier of an object, formatted as a UUID.
 ///
-/// A name can come back, a uid cannot: that is how a controller tells a new pod from an old one
-/// of the same name. Shown in the form of a UUID.
+/// Unlike names, UIDs are never reused, so controllers can distinguish pods of the same name.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Uid([u64; 2]);
 
@@ -38,7 +36,7 @@ pub struct Uid([u64; 2]);
 pub struct ObjectKey {
     /// The namespace, or empty.
     pub namespace: Str,
-    /// The name.
+    /// The object's name.
     pub name: Str,
 }
 
@@ -56,7 +54,7 @@ pub struct ObjectMeta {
     /// The namespace; empty for cluster-scoped kinds.
     #[serde(skip_serializing_if = "Str::is_empty")]
     pub namespace: Str,
-    /// The identity; 0 until the API server gives one.
+    /// The unique identifier. Zero until the API server assigns one.
     #[serde(skip_serializing_if = "Uid::is_unset")]
     pub uid: Uid,
     /// The etcd revision of the last write; 0 in an object that was never stored.
@@ -65,31 +63,31 @@ pub struct ObjectMeta {
     /// Counts changes of the desired state.
     #[serde(skip_serializing_if = "is_zero_i64")]
     pub generation: i64,
-    /// When the API server created it.
+    /// The time when the API server created the object.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub creation_timestamp: Option<Time>,
-    /// When it will be (or should have been) gone; set by a graceful deletion.
+    /// The end of the grace period. Set by a graceful deletion.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub deletion_timestamp: Option<Time>,
-    /// How long it may take to end, in seconds.
+    /// The grace period for termination, in seconds.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub deletion_grace_period_seconds: Option<i64>,
-    /// For selecting.
+    /// Key-value pairs that selectors match.
     #[serde(skip_serializing_if = "Labels::is_empty")]
     pub labels: Labels,
-    /// For everything else.
+    /// Arbitrary key-value metadata.
     #[serde(skip_serializing_if = "Labels::is_empty")]
     pub annotations: Labels,
-    /// Whose existence it depends on.
+    /// The objects that own this one.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub owner_references: Few<OwnerReference>,
-    /// Who must still do something before it may go.
+    /// The finalizers that must be removed before the object is deleted.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub finalizers: Few<Str>,
-    /// What has no place in the type of the object, but for a pod's spec; see
+    /// The fields that the object's type does not model, except those of a pod spec. See
     /// [`super::Object::to_json`].
     #[serde(skip)]
-    pub rest: Rest,
+    pub rest: RawFields,
 }
 
 /// One owner of an object.
@@ -100,7 +98,7 @@ pub struct OwnerReference {
     pub kind: Kind,
     /// The owner's name (same namespace).
     pub name: Str,
-    /// The owner's identity.
+    /// The owner's UID.
     pub uid: Uid,
     /// Whether this owner is the managing controller; at most one is.
     pub controller: bool,
@@ -108,7 +106,7 @@ pub struct OwnerReference {
     pub block_owner_deletion: bool,
 }
 
-/// The JSON form of an [`OwnerReference`]: the kind stands in two fields.
+/// The JSON form of an [`OwnerReference`], with the kind split into two fields.
 #[derive(Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 struct OwnerJson {
@@ -146,16 +144,16 @@ impl ObjectMeta {
         ObjectMeta { name: name.into(), namespace: namespace.into(), ..Default::default() }
     }
 
-    /// Sets a finalizer, or takes it off.
-    pub fn set_finalizer(&mut self, finalizer: &Str, holds: bool) {
-        if !holds {
-            self.finalizers.retain(|known| known != finalizer);
+    /// Adds or removes a finalizer.
+    pub fn set_finalizer(&mut self, finalizer: &Str, present: bool) {
+        if !present {
+            self.finalizers.retain(|existing| existing != finalizer);
         } else if !self.finalizers.contains(finalizer) {
             self.finalizers.push(finalizer.clone());
         }
     }
 
-    /// Namespace and name.
+    /// Returns the object's namespace and name.
     #[inline]
     #[must_use]
     pub fn key(&self) -> ObjectKey {
@@ -169,7 +167,7 @@ impl ObjectMeta {
         self.owner_references.iter().find(|owner| owner.controller)
     }
 
-    /// Whether a deletion is under way.
+    /// Whether the object is being deleted.
     #[inline]
     #[must_use]
     pub const fn is_terminating(&self) -> bool {
@@ -178,7 +176,7 @@ impl ObjectMeta {
 }
 
 impl ObjectKey {
-    /// A key from its two parts.
+    /// Creates a key from a namespace and a name.
     #[must_use]
     pub fn new(namespace: impl Into<Str>, name: impl Into<Str>) -> Self {
         ObjectKey { namespace: namespace.into(), name: name.into() }
@@ -186,13 +184,14 @@ impl ObjectKey {
 }
 
 impl Ord for ObjectKey {
-    /// By namespace, then by name. Equal texts are mostly one text in memory, which need not be read.
+    /// Orders by namespace, then name. Equal strings usually share an allocation, so pointers are compared
+    /// first.
     #[inline]
     fn cmp(&self, other: &Self) -> Ordering {
-        let of = |one: &Str, two: &Str| {
-            if Str::ptr_eq(one, two) { Ordering::Equal } else { one.cmp(two) }
+        let compare = |left: &Str, right: &Str| {
+            if Str::ptr_eq(left, right) { Ordering::Equal } else { left.cmp(right) }
         };
-        of(&self.namespace, &other.namespace).then_with(|| of(&self.name, &other.name))
+        compare(&self.namespace, &other.namespace).then_with(|| compare(&self.name, &other.name))
     }
 }
 
@@ -215,7 +214,7 @@ impl fmt::Display for ObjectKey {
 }
 
 impl Uid {
-    /// Whether no uid was given yet.
+    /// Whether no UID has been assigned.
     #[must_use]
     pub const fn is_unset(&self) -> bool {
         self.0[0] == 0 && self.0[1] == 0
@@ -224,9 +223,9 @@ impl Uid {
 
 impl Uid {
     /// Bits that mark a random UUID (version 4, variant 1).
-    const MARKS: [u64; 2] = [0x4000, 0x8000 << 48];
+    const VERSION_BITS: [u64; 2] = [0x4000, 0x8000 << 48];
 
-    /// The identity made from one number; 0 stands for none.
+    /// Creates a UID from a number. Zero means unset.
     ///
     /// Simplified: 64 random bits instead of 122.
     #[must_use]
@@ -234,11 +233,11 @@ impl Uid {
         if number == 0 {
             return Uid([0; 2]);
         }
-        let [high, low] = Uid::MARKS;
+        let [high, low] = Uid::VERSION_BITS;
         Uid([number >> 16 << 16 | high, low | number & 0xffff])
     }
 
-    /// The number that [`Uid::new`] made it from; for a fingerprint.
+    /// Returns the number passed to [`Uid::new`], for use in fingerprints.
     #[must_use]
     pub const fn bits(self) -> u64 {
         self.0[0] >> 16 << 16 | self.0[1] & 0xffff
@@ -280,7 +279,7 @@ impl<'de> Deserialize<'de> for Uid {
 }
 
 impl Time {
-    /// RFC 3339 with microseconds, as Kubernetes writes `MicroTime`; whole seconds without.
+    /// Formats the time as RFC 3339, with microseconds like `MicroTime` unless they are zero.
     #[must_use]
     pub fn rfc3339(self) -> String {
         let nanos = self.0.as_nanos();
@@ -291,76 +290,76 @@ impl Time {
         format!("{year:04}-{month:02}-{day:02}T{hour:02}:{minute:02}:{second:02}{fraction}Z")
     }
 
-    /// Reads what [`Time::rfc3339`] writes; moments before the epoch become the epoch.
+    /// The inverse of [`Time::rfc3339`]. Times before the epoch are clamped to it.
     #[must_use]
     pub fn parse(text: &str) -> Option<Time> {
-        let since = Time::unix_nanos(text)?.saturating_sub(EPOCH_UNIX_SECS * NANOS);
+        let since = Time::unix_nanos(text)?.saturating_sub(EPOCH_UNIX_SECS * NANOS_PER_SEC);
         Some(Time(SimTime::from_nanos(since)))
     }
 
-    /// What was there before the run has its moments, in their order, in so much of its beginning
-    /// \[ns\]: nothing else happens then.
+    /// The nanoseconds at the start of a run that are reserved for the timestamps of pre-existing objects, in
+    /// their original order.
     pub const PAST: u64 = 100_000_000;
 
-    /// Whether the moment lies before the run.
+    /// Whether the timestamp represents a time before the run.
     #[must_use]
     pub const fn is_past(self) -> bool {
         self.0.as_nanos() < Time::PAST
     }
 
-    /// The nanoseconds since 1970 that an RFC 3339 time means; none before 1970.
+    /// Parses an RFC 3339 time into Unix nanoseconds. Returns `None` for times before 1970.
     ///
     /// Source: golang/go:src/time/format_rfc3339.go `parseRFC3339`.
     #[must_use]
     pub fn unix_nanos(text: &str) -> Option<u64> {
-        let marks = [(4, b'-'), (7, b'-'), (10, b'T'), (13, b':'), (16, b':')];
-        if marks.iter().any(|(at, mark)| text.as_bytes().get(*at) != Some(mark)) {
+        let separators = [(4, b'-'), (7, b'-'), (10, b'T'), (13, b':'), (16, b':')];
+        if separators.iter().any(|(at, separator)| text.as_bytes().get(*at) != Some(separator)) {
             return None;
         }
         let number = |from: usize, below: u64| {
             let digits = text.get(from..from + if from == 0 { 4 } else { 2 })?;
-            digits_below(digits, below)
+            parse_number_below(digits, below)
         };
         let days = days_since_unix(number(0, 10_000)?, number(5, 13)?, number(8, 32)?)?;
         let secs = days * 86_400 + number(11, 24)? * 3600 + number(14, 60)? * 60 + number(17, 60)?;
-        let (fraction, ahead) = zoned(text.get(19..)?)?;
+        let (fraction, offset) = split_utc_offset(text.get(19..)?)?;
         let nanos = match fraction.strip_prefix(['.', ',']) {
             Some(digits) if digits.bytes().all(|byte| byte.is_ascii_digit()) => {
                 let digits = &digits[..digits.len().min(9)];
                 let scale = 10u64.pow(9 - u32::try_from(digits.len()).ok()?);
-                digits_below(digits, NANOS)? * scale
+                parse_number_below(digits, NANOS_PER_SEC)? * scale
             }
             Some(_) => return None,
             None if fraction.is_empty() => 0,
             None => return None,
         };
-        secs.checked_add_signed(-ahead)?.checked_mul(NANOS)?.checked_add(nanos)
+        secs.checked_add_signed(-offset)?.checked_mul(NANOS_PER_SEC)?.checked_add(nanos)
     }
 }
 
-/// The number that a text of nothing but digits spells, if it is small enough.
-fn digits_below(text: &str, below: u64) -> Option<u64> {
+/// Parses a string of ASCII digits whose value is less than `below`.
+fn parse_number_below(text: &str, below: u64) -> Option<u64> {
     let is_number = text.bytes().all(|byte| byte.is_ascii_digit());
-    text.parse().ok().filter(|own| is_number && *own < below)
+    text.parse().ok().filter(|number| is_number && *number < below)
 }
 
-/// What stands before a time zone at the end of a text, and how far the zone is ahead of UTC \[s\].
-fn zoned(text: &str) -> Option<(&str, i64)> {
+/// Splits off a trailing UTC offset and returns it in seconds.
+fn split_utc_offset(text: &str) -> Option<(&str, i64)> {
     if let Some(rest) = text.strip_suffix('Z') {
         return Some((rest, 0));
     }
     let (rest, zone) = text.split_at_checked(text.len().checked_sub("+00:00".len())?)?;
-    let (hours, minutes) = zone.get(1..)?.split_once(':').filter(|(own, _)| own.len() == 2)?;
-    let ahead = digits_below(hours, 24)? * 3600 + digits_below(minutes, 60)? * 60;
-    let ahead = i64::try_from(ahead).ok()?;
+    let (hours, minutes) = zone.get(1..)?.split_once(':').filter(|(hours, _)| hours.len() == 2)?;
+    let offset = parse_number_below(hours, 24)? * 3600 + parse_number_below(minutes, 60)? * 60;
+    let offset = i64::try_from(offset).ok()?;
     match zone.as_bytes()[0] {
-        b'+' => Some((rest, ahead)),
-        b'-' => Some((rest, -ahead)),
+        b'+' => Some((rest, offset)),
+        b'-' => Some((rest, -offset)),
         _ => None,
     }
 }
 
-/// The days from 1970-01-01 to a date; none for an earlier date, or for one that no calendar has.
+/// Returns the days since 1970-01-01, or `None` for an earlier or invalid date.
 fn days_since_unix(year: u64, month: u64, day: u64) -> Option<u64> {
     let [year, month, day] = [year, month, day].map(u64::cast_signed);
     let days = time_zone::days(year, month, day);
@@ -380,7 +379,7 @@ impl<'de> Deserialize<'de> for Time {
     }
 }
 
-/// A number that travels as text, as `resourceVersion` does.
+/// Serializes a number as a string, for `resourceVersion`.
 mod version_text {
     use super::{Deserialize, Deserializer, Serializer, Str};
     use serde::de::Error as _;
@@ -395,13 +394,11 @@ mod version_text {
     }
 }
 
-/// Whether a number is zero; for leaving defaults out of JSON.
 #[expect(clippy::trivially_copy_pass_by_ref, reason = "serde hands a reference")]
 pub(super) fn is_zero(value: &u64) -> bool {
     *value == 0
 }
 
-/// Whether a number is zero; for leaving defaults out of JSON.
 #[expect(clippy::trivially_copy_pass_by_ref, reason = "serde hands a reference")]
 pub(super) fn is_zero_i64(value: &i64) -> bool {
     *value == 0
@@ -413,7 +410,7 @@ mod tests {
     use crate::kernel::Span;
 
     #[test]
-    fn times_are_spelled_as_rfc3339_and_read_back() {
+    fn time_round_trips_through_rfc3339() {
         for (nanos, text) in [
             (0, "2026-01-01T00:00:00Z"),
             (1_500_000_000, "2026-01-01T00:00:01.500000Z"),
@@ -428,17 +425,17 @@ mod tests {
     }
 
     #[test]
-    fn a_leap_year_has_its_day() {
+    fn formats_a_leap_day() {
         let time = Time(SimTime::ZERO + Span::hours(24 * (365 + 365 + 31 + 28)));
         assert_eq!(time.rfc3339(), "2028-02-29T00:00:00Z");
     }
 
     #[test]
-    fn a_uid_survives_its_text() {
-        let own =
+    fn uid_round_trips_through_json() {
+        let json =
             serde_json::to_string(&Uid::new(0x1234_5678_9abc_def0)).expect("a uid has a text");
-        assert_eq!(own, "\"12345678-9abc-4000-8000-00000000def0\"");
-        for text in [own.as_str(), "\"6f9e1c3a-7b52-4d7e-9a44-2c1f0e8d9b77\""] {
+        assert_eq!(json, "\"12345678-9abc-4000-8000-00000000def0\"");
+        for text in [json.as_str(), "\"6f9e1c3a-7b52-4d7e-9a44-2c1f0e8d9b77\""] {
             let uid = serde_json::from_str::<Uid>(text).expect("a uid");
             assert_eq!(serde_json::to_string(&uid).expect("its text"), text);
         }

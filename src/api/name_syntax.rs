@@ -4,25 +4,28 @@
 
 use std::borrow::Cow;
 
-/// Longest label of a DNS name, longest name part of a label key, longest label value.
+#[doc(hidden)]
+pub use crate::aliases::name_syntax::*;
+
+/// The maximum length of a DNS label, a label value, or the name part of a label key.
 pub const LABEL_LENGTH_MAX: usize = 63;
 
-/// Longest name of a port.
+/// The maximum length of a port name.
 pub const PORT_NAME_LENGTH_MAX: usize = 15;
 
-/// Longest DNS name.
+/// The maximum length of a DNS name.
 pub const SUBDOMAIN_LENGTH_MAX: usize = 253;
 
 /// Whether `text` is a DNS-1123 label: lower-case letters, digits and inner dashes, at most 63.
 #[must_use]
 pub fn is_dns1123_label(text: &str) -> bool {
-    text.len() <= LABEL_LENGTH_MAX && is_dns_part(text)
+    text.len() <= LABEL_LENGTH_MAX && has_dns_label_syntax(text)
 }
 
 /// Whether `text` is a DNS-1123 subdomain: labels joined by dots, at most 253 in all.
 #[must_use]
 pub fn is_dns1123_subdomain(text: &str) -> bool {
-    text.len() <= SUBDOMAIN_LENGTH_MAX && are_dns_parts(text)
+    text.len() <= SUBDOMAIN_LENGTH_MAX && has_subdomain_syntax(text)
 }
 
 /// Whether `text` is a DNS-1035 label: like a DNS-1123 label, but it begins with a letter.
@@ -42,30 +45,30 @@ pub fn is_qualified_name(text: &str) -> bool {
     !name.is_empty() && is_label_value(name)
 }
 
-/// Whether `text` can be the value of a label; an empty one can.
+/// Whether `text` is a valid label value. The empty string is valid.
 #[must_use]
 pub fn is_label_value(text: &str) -> bool {
-    text.len() <= LABEL_LENGTH_MAX && has_letters_of_labels(text)
+    text.len() <= LABEL_LENGTH_MAX && has_label_syntax(text)
 }
 
-/// Whether a text of any length has only what may stand in keys and values of labels.
-pub(super) fn has_letters_of_labels(text: &str) -> bool {
+/// Checks the characters of a label name or value, but not its length.
+pub(super) fn has_label_syntax(text: &str) -> bool {
     let bytes = text.as_bytes();
     let inner = |byte: &u8| byte.is_ascii_alphanumeric() || matches!(byte, b'-' | b'_' | b'.');
     let outer = |byte: Option<&u8>| byte.is_none_or(u8::is_ascii_alphanumeric);
     bytes.iter().all(inner) && outer(bytes.first()) && outer(bytes.last())
 }
 
-/// The beginning of a name as its rules look at it: it may end with a dash, since more letters follow.
-/// Upstream takes the letter before the dash, too.
+/// Replaces the trailing dash of a name prefix so that it can be validated. Like upstream, this also replaces
+/// the preceding character.
 ///
 /// Source: kubernetes/apimachinery:pkg/api/validation/generic.go `maskTrailingDash`.
 #[must_use]
-pub fn without_last_dash(start: &str) -> Cow<'_, str> {
-    let before = start.len().checked_sub(2).and_then(|end| start.get(..end));
-    match before.filter(|_| start.ends_with('-')) {
+pub fn mask_trailing_dash(prefix: &str) -> Cow<'_, str> {
+    let before = prefix.len().checked_sub(2).and_then(|end| prefix.get(..end));
+    match before.filter(|_| prefix.ends_with('-')) {
         Some(before) => [before, "a"].concat().into(),
-        None => start.into(),
+        None => prefix.into(),
     }
 }
 
@@ -79,17 +82,17 @@ pub fn is_port_name(text: &str) -> bool {
         && !text.contains("--")
 }
 
-/// What is wrong with the name of a port, each fault in a sentence of its own.
+/// Returns the validation errors of a port name.
 ///
 /// Source: kubernetes/apimachinery:pkg/util/validation/validation.go `IsValidPortName`.
 #[must_use]
-pub fn port_name_faults(text: &str) -> Vec<String> {
-    let fits = |byte: u8| byte.is_ascii_lowercase() || byte.is_ascii_digit() || byte == b'-';
-    let longest = format!("must be no more than {PORT_NAME_LENGTH_MAX} characters");
-    let faults = [
-        (text.len() > PORT_NAME_LENGTH_MAX, longest.as_str()),
+pub fn port_name_errors(text: &str) -> Vec<String> {
+    let valid = |byte: u8| byte.is_ascii_lowercase() || byte.is_ascii_digit() || byte == b'-';
+    let too_long = format!("must be no more than {PORT_NAME_LENGTH_MAX} characters");
+    let errors = [
+        (text.len() > PORT_NAME_LENGTH_MAX, too_long.as_str()),
         (
-            text.is_empty() || !text.bytes().all(fits),
+            text.is_empty() || !text.bytes().all(valid),
             "must contain only alpha-numeric characters (a-z, 0-9), and hyphens (-)",
         ),
         (
@@ -99,7 +102,7 @@ pub fn port_name_faults(text: &str) -> Vec<String> {
         (text.contains("--"), "must not contain consecutive hyphens"),
         (text.starts_with('-') || text.ends_with('-'), "must not begin or end with a hyphen"),
     ];
-    faults.iter().filter(|(there, _)| *there).map(|(_, why)| (*why).to_owned()).collect()
+    errors.iter().filter(|(failed, _)| *failed).map(|(_, message)| (*message).to_owned()).collect()
 }
 
 /// Whether `text` can name a header of an HTTP request.
@@ -111,10 +114,10 @@ pub fn is_http_header_name(text: &str) -> bool {
 /// Whether `text` can be a key of a ConfigMap or Secret, and so the name of a file.
 #[must_use]
 pub fn is_config_key(text: &str) -> bool {
-    let fits = |byte: u8| byte.is_ascii_alphanumeric() || b"-_.".contains(&byte);
+    let valid = |byte: u8| byte.is_ascii_alphanumeric() || b"-_.".contains(&byte);
     !text.is_empty()
         && text.len() <= SUBDOMAIN_LENGTH_MAX
-        && text.bytes().all(fits)
+        && text.bytes().all(valid)
         && text != "."
         && !text.starts_with("..")
 }
@@ -126,7 +129,7 @@ pub fn is_percent(text: &str) -> bool {
     !digits.is_empty() && digits.bytes().all(|byte| byte.is_ascii_digit())
 }
 
-/// Whether `text` means all hosts below a domain: `*.example.com`.
+/// Whether `text` is a wildcard domain such as `*.example.com`.
 #[must_use]
 pub fn is_wildcard_subdomain(text: &str) -> bool {
     text.strip_prefix("*.").is_some_and(is_dns1123_subdomain)
@@ -138,127 +141,127 @@ pub fn is_port_number(number: i64) -> bool {
     (1..=65_535).contains(&number)
 }
 
-/// Whether `number` can be a user or a group of a container.
+/// Whether `number` is a valid user or group ID.
 #[must_use]
 pub fn is_user_id(number: i64) -> bool {
     (0..=i64::from(i32::MAX)).contains(&number)
 }
 
-/// What is wrong with the key of a label, each fault in a sentence of its own.
+/// Returns the validation errors of a label key.
 ///
 /// Source: kubernetes/apimachinery:pkg/util/validation/validation.go `IsQualifiedName`.
 #[must_use]
-pub fn label_key_faults(text: &str) -> Vec<String> {
+pub fn label_key_errors(text: &str) -> Vec<String> {
     const NAME: &str = "must consist of alphanumeric characters, '-', '_' or '.', and must start and end with an alphanumeric character (e.g. 'MyName',  or 'my.name',  or '123-abc', regex used for validation is '([A-Za-z0-9][-A-Za-z0-9_.]*)?[A-Za-z0-9]')";
-    let mut faults = Vec::new();
+    let mut errors = Vec::new();
     let (prefix, name) = match text.split_once('/') {
         Some((_, name)) if name.contains('/') => {
-            let and = "with an optional DNS subdomain prefix and '/' (e.g. 'example.com/MyName')";
-            return vec![format!("a valid label key {NAME} {and}")];
+            let suffix =
+                "with an optional DNS subdomain prefix and '/' (e.g. 'example.com/MyName')";
+            return vec![format!("a valid label key {NAME} {suffix}")];
         }
         Some((prefix, name)) => (Some(prefix), name),
         None => (None, text),
     };
     if prefix == Some("") {
-        faults.push("prefix part must be non-empty".to_owned());
+        errors.push("prefix part must be non-empty".to_owned());
     } else if let Some(prefix) = prefix {
         if prefix.len() > SUBDOMAIN_LENGTH_MAX {
-            faults.push(format!("prefix part must be no more than {SUBDOMAIN_LENGTH_MAX} bytes"));
+            errors.push(format!("prefix part must be no more than {SUBDOMAIN_LENGTH_MAX} bytes"));
         }
-        if !are_dns_parts(prefix) {
-            faults.push(format!("prefix part {SUBDOMAIN}"));
+        if !has_subdomain_syntax(prefix) {
+            errors.push(format!("prefix part {SUBDOMAIN}"));
         }
     }
     if name.is_empty() {
-        faults.push("name part must be non-empty".to_owned());
+        errors.push("name part must be non-empty".to_owned());
     } else if name.len() > LABEL_LENGTH_MAX {
-        faults.push(format!("name part must be no more than {LABEL_LENGTH_MAX} bytes"));
+        errors.push(format!("name part must be no more than {LABEL_LENGTH_MAX} bytes"));
     }
-    if name.is_empty() || !has_letters_of_labels(name) {
-        faults.push(format!("name part {NAME}"));
+    if name.is_empty() || !has_label_syntax(name) {
+        errors.push(format!("name part {NAME}"));
     }
-    faults
+    errors
 }
 
-/// What is wrong with a DNS-1123 label, each fault in a sentence of its own.
+/// Returns the validation errors of a DNS-1123 label.
 ///
 /// Source: kubernetes/apimachinery:pkg/util/validation/validation.go `IsDNS1123Label`.
 #[must_use]
-pub fn dns1123_label_faults(text: &str) -> Vec<String> {
-    let mut faults = Vec::new();
+pub fn dns1123_label_errors(text: &str) -> Vec<String> {
+    let mut errors = Vec::new();
     if text.len() > LABEL_LENGTH_MAX {
-        faults.push(format!("must be no more than {LABEL_LENGTH_MAX} characters"));
+        errors.push(format!("must be no more than {LABEL_LENGTH_MAX} characters"));
     }
-    if !is_dns_part(text) {
-        let why = if are_dns_parts(text) { "must not contain dots" } else { LABEL };
-        faults.push(why.to_owned());
+    if !has_dns_label_syntax(text) {
+        let message =
+            if has_subdomain_syntax(text) { "must not contain dots" } else { DNS_LABEL_ERROR };
+        errors.push(message.to_owned());
     }
-    faults
+    errors
 }
 
-/// What is wrong with a DNS-1123 subdomain, each fault in a sentence of its own.
+/// Returns the validation errors of a DNS-1123 subdomain.
 ///
 /// Source: kubernetes/apimachinery:pkg/util/validation/validation.go `IsDNS1123Subdomain`.
 #[must_use]
-pub fn dns1123_subdomain_faults(text: &str) -> Vec<String> {
-    let mut faults = Vec::new();
+pub fn dns1123_subdomain_errors(text: &str) -> Vec<String> {
+    let mut errors = Vec::new();
     if text.len() > SUBDOMAIN_LENGTH_MAX {
-        faults.push(format!("must be no more than {SUBDOMAIN_LENGTH_MAX} characters"));
+        errors.push(format!("must be no more than {SUBDOMAIN_LENGTH_MAX} characters"));
     }
-    if !are_dns_parts(text) {
-        faults.push(SUBDOMAIN.to_owned());
+    if !has_subdomain_syntax(text) {
+        errors.push(SUBDOMAIN.to_owned());
     }
-    faults
+    errors
 }
 
-/// What is wrong with the key of a ConfigMap or Secret, each fault in a sentence of its own.
+/// Returns the validation errors of a ConfigMap or Secret key.
 ///
 /// Source: kubernetes/apimachinery:pkg/util/validation/validation.go `IsConfigMapKey`
 /// `hasChDirPrefix`.
 #[must_use]
-pub fn config_key_faults(text: &str) -> Vec<String> {
-    let fits = |byte: u8| byte.is_ascii_alphanumeric() || b"-_.".contains(&byte);
-    let mut faults = Vec::new();
+pub fn config_key_errors(text: &str) -> Vec<String> {
+    let valid = |byte: u8| byte.is_ascii_alphanumeric() || b"-_.".contains(&byte);
+    let mut errors = Vec::new();
     if text.len() > SUBDOMAIN_LENGTH_MAX {
-        faults.push(format!("must be no more than {SUBDOMAIN_LENGTH_MAX} characters"));
+        errors.push(format!("must be no more than {SUBDOMAIN_LENGTH_MAX} characters"));
     }
-    if text.is_empty() || !text.bytes().all(fits) {
-        faults.push(CONFIG_KEY.to_owned());
+    if text.is_empty() || !text.bytes().all(valid) {
+        errors.push(CONFIG_KEY_ERROR.to_owned());
     }
     match text {
-        "." => faults.push("must not be '.'".to_owned()),
-        ".." => faults.push("must not be '..'".to_owned()),
-        _ if text.starts_with("..") => faults.push("must not start with '..'".to_owned()),
+        "." => errors.push("must not be '.'".to_owned()),
+        ".." => errors.push("must not be '..'".to_owned()),
+        _ if text.starts_with("..") => errors.push("must not start with '..'".to_owned()),
         _ => {}
     }
-    faults
+    errors
 }
 
-const CONFIG_KEY: &str = "a valid config key must consist of alphanumeric characters, '-', '_' or '.' (e.g. 'key.name',  or 'KEY_NAME',  or 'key-name', regex used for validation is '[-._a-zA-Z0-9]+')";
+const CONFIG_KEY_ERROR: &str = "a valid config key must consist of alphanumeric characters, '-', '_' or '.' (e.g. 'key.name',  or 'KEY_NAME',  or 'key-name', regex used for validation is '[-._a-zA-Z0-9]+')";
 
-/// What a DNS-1123 label is, in the words of the API server.
-const LABEL: &str = "a lowercase RFC 1123 label must consist of lower case alphanumeric characters or '-', and must start and end with an alphanumeric character (e.g. 'my-name',  or '123-abc', regex used for validation is '[a-z0-9]([-a-z0-9]*[a-z0-9])?')";
+const DNS_LABEL_ERROR: &str = "a lowercase RFC 1123 label must consist of lower case alphanumeric characters or '-', and must start and end with an alphanumeric character (e.g. 'my-name',  or '123-abc', regex used for validation is '[a-z0-9]([-a-z0-9]*[a-z0-9])?')";
 
-/// What a DNS-1123 subdomain is, in the words of the API server.
+/// The API server's message for an invalid DNS-1123 subdomain.
 pub const SUBDOMAIN: &str = "a lowercase RFC 1123 subdomain must consist of lower case alphanumeric characters, '-' or '.', and must start and end with an alphanumeric character (e.g. 'example.com', regex used for validation is '[a-z0-9]([-a-z0-9]*[a-z0-9])?(\\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*')";
 
-/// One part of a DNS name, of any length.
-fn is_dns_part(text: &str) -> bool {
-    are_dns_parts(text) && text.bytes().all(|byte| byte != b'.')
+/// Does not check the length.
+fn has_dns_label_syntax(text: &str) -> bool {
+    has_subdomain_syntax(text) && text.bytes().all(|byte| byte != b'.')
 }
 
-/// One or more of those, joined by dots. Every write has its names checked, so it is one walk that
-/// decides nothing on its way.
-fn are_dns_parts(text: &str) -> bool {
-    let (mut fits, mut before) = (true, b'.');
-    // A sign stands between letters or digits; only a dash may stand beside another one.
+/// Checks dot-separated DNS labels. This runs on every write, so it is a single branch-free pass.
+fn has_subdomain_syntax(text: &str) -> bool {
+    let (mut valid, mut previous) = (true, b'.');
+    // Separators must be between alphanumerics, except that dashes can repeat.
     for byte in text.bytes() {
-        let is_plain = byte.is_ascii_lowercase() | byte.is_ascii_digit();
-        let is_sign = (byte == b'-') | (byte == b'.') & (before != b'-');
-        fits &= is_plain | is_sign & (before != b'.');
-        before = byte;
+        let is_alnum = byte.is_ascii_lowercase() | byte.is_ascii_digit();
+        let is_separator = (byte == b'-') | (byte == b'.') & (previous != b'-');
+        valid &= is_alnum | is_separator & (previous != b'.');
+        previous = byte;
     }
-    fits && before != b'.' && before != b'-'
+    valid && previous != b'.' && previous != b'-'
 }
 
 #[cfg(test)]
@@ -266,7 +269,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn names_follow_dns() {
+    fn validates_dns_labels_and_subdomains() {
         for good in ["a", "web-1", "1", "a".repeat(63).as_str()] {
             assert!(is_dns1123_label(good), "{good}");
         }
@@ -278,15 +281,15 @@ mod tests {
     }
 
     #[test]
-    fn the_one_walk_agrees_with_the_rule_part_by_part() {
-        let part = |own: &str| {
-            let is_inner = |letter: char| letter == 'a' || letter == '-';
-            own.starts_with('a') && own.ends_with('a') && own.chars().all(is_inner)
+    fn single_pass_check_matches_per_label_check() {
+        let part = |label: &str| {
+            let is_inner = |ch: char| ch == 'a' || ch == '-';
+            label.starts_with('a') && label.ends_with('a') && label.chars().all(is_inner)
         };
         for length in 0..=6 {
             for number in 0..4usize.pow(length) {
-                let letter = |place: u32| ['a', '-', '.', 'A'][number / 4usize.pow(place) % 4];
-                let text: String = (0..length).map(letter).collect();
+                let char_at = |index: u32| ['a', '-', '.', 'A'][number / 4usize.pow(index) % 4];
+                let text: String = (0..length).map(char_at).collect();
                 assert_eq!(is_dns1123_subdomain(&text), text.split('.').all(part), "{text}");
                 assert_eq!(is_dns1123_label(&text), part(&text), "{text}");
             }

@@ -10,46 +10,46 @@ use serde_json::{Map, Value};
 
 use super::conditions::Conditions;
 use super::kind::{Kind, each_kind};
-use super::kind_behavior::{Describe, Progress};
+use super::kind_behavior::{Describe, WorkloadProgress};
 use super::meta::{ObjectKey, ObjectMeta, Time};
 use super::pod::{PodSpec, PodTemplateSpec};
 use super::printer_columns;
-use super::unsimulated_fields::{self, Rest};
-use super::unstructured::Stored;
+use super::unsimulated_fields::{self, RawFields};
+use super::unstructured::Unstructured;
 use super::unstructured_columns;
 use super::validation::FieldError;
 
-/// What all kinds with a type of their own have in common.
+/// The common interface of all typed kinds.
 pub trait Resource:
     Describe + PartialEq + Hash + fmt::Debug + Serialize + DeserializeOwned + Send + Sync + 'static
 {
-    /// The kind.
+    /// The kind of this resource type.
     const KIND: Kind;
-    /// The metadata.
+    /// Returns the object's metadata.
     fn meta(&self) -> &ObjectMeta;
-    /// The metadata, to change (in a value that is not shared yet).
+    /// Returns the object's metadata mutably.
     fn meta_mut(&mut self) -> &mut ObjectMeta;
-    /// Any object as this kind, if it is one.
+    /// Downcasts an object to this kind.
     fn of(object: &Object) -> Option<&Arc<Self>>;
-    /// The same for an object that is not needed any more.
+    /// Downcasts an owned object to this kind.
     fn out_of(object: Object) -> Option<Arc<Self>>;
-    /// This kind as any object.
+    /// Wraps the resource in an `Object`.
     fn into_object(self: Arc<Self>) -> Object;
 
-    /// Namespace and name.
+    /// Returns the object's namespace and name.
     fn key(&self) -> ObjectKey {
         self.meta().key()
     }
 }
 
-/// Hands a typed object to one expression, whatever its kind, and a stored one to another.
-macro_rules! each {
+/// Evaluates the first expression for any typed object and the second for an unstructured one.
+macro_rules! dispatch {
     ($object:expr, $it:ident => $do:expr, $other:ident => $else:expr) => {
-        each_kind!(each_arm, ($object), ($it => $do), ($other => $else))
+        each_kind!(dispatch_arms, ($object), ($it => $do), ($other => $else))
     };
 }
 
-macro_rules! each_arm {
+macro_rules! dispatch_arms {
     (
         ($object:expr) ($it:ident => $do:expr) ($other:ident => $else:expr)
         typed { $($typed:ident,)* } stored $stored:tt
@@ -61,19 +61,19 @@ macro_rules! each_arm {
     };
 }
 
-/// The same for two objects of one kind; what two kinds have in common comes last.
-macro_rules! both {
+/// Dispatches on two objects of the same kind. The last expression handles different kinds.
+macro_rules! dispatch_pair {
     (
         ($one:expr, $two:expr), ($it:ident, $other:ident) => $do:expr,
         ($kept:ident, $from:ident) => $else:expr, $neither:expr
     ) => {
         each_kind!(
-            both_arms, ($one, $two), (($it, $other) => $do), (($kept, $from) => $else), ($neither)
+            dispatch_pair_arms, ($one, $two), (($it, $other) => $do), (($kept, $from) => $else), ($neither)
         )
     };
 }
 
-macro_rules! both_arms {
+macro_rules! dispatch_pair_arms {
     (
         ($one:expr, $two:expr) (($it:ident, $other:ident) => $do:expr)
         (($kept:ident, $from:ident) => $else:expr) ($neither:expr)
@@ -95,12 +95,12 @@ macro_rules! object {
         #[derive(Clone, Debug, PartialEq, Eq, Hash)]
         pub enum Object {
             $(#[doc = concat!("A ", stringify!($typed), ".")] $typed(Arc<crate::api::$typed>),)*
-            /// An object of a kind that nobody acts on, or of a custom one.
-            Stored(Arc<Stored>),
+            /// An unstructured object of a custom kind, or of a built-in kind without a Rust type.
+            Stored(Arc<Unstructured>),
         }
 
         impl Object {
-            /// The kind.
+            /// Returns the object's kind.
             #[inline]
             #[must_use]
             pub fn kind(&self) -> Kind {
@@ -110,8 +110,8 @@ macro_rules! object {
                 }
             }
 
-            /// Reads the JSON form of a given kind; its `kind` and `apiVersion` are ignored.
-            /// `note` hears the path of each field that has no place in the type of the kind.
+            /// Parses JSON as the given kind, ignoring its `kind` and `apiVersion`. The callback receives the
+            /// path of each field that the type does not model.
             ///
             /// Errors: the JSON does not have the shape of `kind`.
             pub fn read(
@@ -156,69 +156,71 @@ macro_rules! object {
 }
 each_kind!(object);
 
-/// The type's own fields, and what is left over; a pod's spec keeps its own leavings, so that the
-/// pods of a template share them.
+/// Parses a typed object and keeps its unknown fields. Those of a pod spec are stored in the spec, so that
+/// pods of one template share them.
 fn read_typed<R: Resource>(
     mut json: Value,
-    note: &mut dyn FnMut(&str),
+    on_unknown: &mut dyn FnMut(&str),
 ) -> Result<Object, serde_json::Error> {
-    strip(&mut json);
-    let (mut object, mut left): (R, _) = unsimulated_fields::read(&json, note)?;
-    let place = object.pod_spec().map(|(place, _)| place);
-    if let Some(fields) = place.and_then(|place| take(&mut left, place))
+    strip_type_meta(&mut json);
+    let (mut object, mut unknown): (R, _) =
+        unsimulated_fields::read_with_unknown_fields(&json, on_unknown)?;
+    let path = object.pod_spec().map(|(path, _)| path);
+    if let Some(fields) = path.and_then(|path| take_nested(&mut unknown, path))
         && let Some(spec) = object.pod_spec_mut()
     {
-        spec.rest = Rest::from(fields);
+        spec.rest = RawFields::from(fields);
     }
-    object.meta_mut().rest = Rest::from(left);
+    object.meta_mut().rest = RawFields::from(unknown);
     Ok(Arc::new(object).into_object())
 }
 
 fn read_stored(kind: Kind, mut json: Value) -> Result<Object, serde_json::Error> {
-    strip(&mut json);
-    let nothing = Value::Object(Map::new());
-    let written = json.get("metadata").unwrap_or(&nothing);
-    let (mut metadata, left): (ObjectMeta, _) = unsimulated_fields::read(written, &mut |_| {})?;
+    strip_type_meta(&mut json);
+    let empty = Value::Object(Map::new());
+    let raw = json.get("metadata").unwrap_or(&empty);
+    let (mut metadata, unknown): (ObjectMeta, _) =
+        unsimulated_fields::read_with_unknown_fields(raw, &mut |_| {})?;
     if let Value::Object(mut fields) = json {
         fields.remove("metadata");
-        if !left.is_empty() {
-            fields.insert("metadata".to_owned(), Value::Object(left));
+        if !unknown.is_empty() {
+            fields.insert("metadata".to_owned(), Value::Object(unknown));
         }
-        metadata.rest = Rest::from(fields);
+        metadata.rest = RawFields::from(fields);
     }
-    Ok(Object::Stored(Arc::new(Stored { kind, metadata })))
+    Ok(Object::Stored(Arc::new(Unstructured { kind, metadata })))
 }
 
-fn strip(json: &mut Value) {
+fn strip_type_meta(json: &mut Value) {
     if let Some(fields) = json.as_object_mut() {
         fields.remove("apiVersion");
         fields.remove("kind");
     }
 }
 
-/// Takes the object at `place` out of `fields`.
-fn take(fields: &mut Map<String, Value>, place: &[&str]) -> Option<Map<String, Value>> {
-    let (first, rest) = place.split_first()?;
+/// Removes and returns the object at `path`.
+fn take_nested(fields: &mut Map<String, Value>, path: &[&str]) -> Option<Map<String, Value>> {
+    let (first, rest) = path.split_first()?;
     if rest.is_empty() {
         let Value::Object(found) = fields.remove(*first)? else { return None };
         return Some(found);
     }
     let inner = fields.get_mut(*first)?.as_object_mut()?;
-    let found = take(inner, rest);
+    let found = take_nested(inner, rest);
     if inner.is_empty() {
         fields.remove(*first);
     }
     found
 }
 
-fn write<R: Resource>(object: &R) -> Value {
+fn typed_to_json<R: Resource>(object: &R) -> Value {
     let mut json = serde_json::to_value(object).unwrap_or_default();
     super::omitempty_numbers::omit_zeros(R::KIND.name(), &mut json);
-    if let Some((place, spec)) = object.pod_spec()
+    if let Some((path, spec)) = object.pod_spec()
         && !spec.rest.is_empty()
-        && let Some(into) = json.pointer_mut(&format!("/{}", place.join("/")))
+        && let Some(target) = json.pointer_mut(&format!("/{}", path.join("/")))
     {
-        spec.rest.put_back(into);
+        spec.rest.put_back(target);
     }
     json
 }
@@ -231,38 +233,38 @@ impl Object {
         Object::read(kind, json, &mut |_| {})
     }
 
-    /// The metadata.
+    /// Returns the object's metadata.
     #[inline]
     #[must_use]
     pub fn meta(&self) -> &ObjectMeta {
-        each!(self, it => &it.metadata, it => &it.metadata)
+        dispatch!(self, obj => &obj.metadata, obj => &obj.metadata)
     }
 
-    /// The metadata, to change; copies the object when it is shared.
+    /// Returns the metadata mutably, copying the object if it is shared.
     pub fn meta_mut(&mut self) -> &mut ObjectMeta {
-        each!(self, it => &mut Arc::make_mut(it).metadata, it => &mut Arc::make_mut(it).metadata)
+        dispatch!(self, obj => &mut Arc::make_mut(obj).metadata, obj => &mut Arc::make_mut(obj).metadata)
     }
 
-    /// Namespace and name.
+    /// Returns the object's namespace and name.
     #[inline]
     #[must_use]
     pub fn key(&self) -> ObjectKey {
         self.meta().key()
     }
 
-    /// This object as one kind.
+    /// Downcasts the object to the kind `R`.
     #[must_use]
     pub fn as_kind<R: Resource>(&self) -> Option<&Arc<R>> {
         R::of(self)
     }
 
-    /// Kubernetes' JSON form, with `apiVersion` and `kind` and everything that was written.
+    /// Returns the Kubernetes JSON form, including `apiVersion`, `kind` and unsimulated fields.
     #[must_use]
     pub fn to_json(&self) -> Value {
-        let mut json = each!(
+        let mut json = dispatch!(
             self,
-            it => write(it.as_ref()),
-            it => serde_json::json!({"metadata": serde_json::to_value(&it.metadata).unwrap_or_default()})
+            obj => typed_to_json(obj.as_ref()),
+            obj => serde_json::json!({"metadata": serde_json::to_value(&obj.metadata).unwrap_or_default()})
         );
         self.meta().rest.put_back(&mut json);
         if let Some(map) = json.as_object_mut() {
@@ -273,13 +275,13 @@ impl Object {
         json
     }
 
-    /// Its row in the table of [`Kind::columns`] at a moment.
+    /// Returns the object's cells for the [`Kind::columns`] at time `now`.
     #[must_use]
     pub fn cells(&self, now: Time) -> Vec<String> {
-        each!(
+        dispatch!(
             self,
-            it => printer_columns::cells(it.as_ref(), now),
-            it => unstructured_columns::cells(it, now)
+            obj => printer_columns::cells(obj.as_ref(), now),
+            obj => unstructured_columns::cells(obj, now)
         )
     }
 
@@ -289,113 +291,113 @@ impl Object {
         fn size<R: Describe>(_: &R) -> usize {
             R::TYPICAL_SIZE
         }
-        each!(self, it => size(it.as_ref()), _it => 1_000)
+        dispatch!(self, obj => size(obj.as_ref()), _obj => 1_000)
     }
 
-    /// Whether two objects are one and the same value in memory (a cheap "nothing changed").
+    /// Whether both objects point to the same value. A cheap test for "unchanged".
     #[must_use]
     pub fn same(&self, other: &Object) -> bool {
         std::ptr::eq(self.meta(), other.meta())
     }
 
-    /// Its status conditions; none for kinds without.
+    /// Returns the status conditions, if the kind has them.
     #[must_use]
     pub fn conditions(&self) -> Option<&Conditions> {
-        each!(self, it => it.conditions(), _it => None)
+        dispatch!(self, obj => obj.conditions(), _obj => None)
     }
 
-    /// Its status conditions, to change.
+    /// Returns the status conditions mutably.
     pub fn conditions_mut(&mut self) -> Option<&mut Conditions> {
-        each!(self, it => Arc::make_mut(it).conditions_mut(), _it => None)
+        dispatch!(self, obj => Arc::make_mut(obj).conditions_mut(), _obj => None)
     }
 
-    /// The template that its pods are made from.
+    /// Returns the pod template, if the kind has one.
     #[must_use]
     pub fn template(&self) -> Option<&PodTemplateSpec> {
-        each!(self, it => it.template(), _it => None)
+        dispatch!(self, obj => obj.template(), _obj => None)
     }
 
-    /// The spec of the pod that it is or makes.
+    /// Returns the spec of the pod or pod template.
     #[must_use]
     pub fn pod_spec(&self) -> Option<&PodSpec> {
-        each!(self, it => it.pod_spec().map(|(_, spec)| spec), _it => None)
+        dispatch!(self, obj => obj.pod_spec().map(|(_, spec)| spec), _obj => None)
     }
 
-    /// The wanted number of replicas, of kinds with a `scale` subresource.
+    /// Returns the desired replica count, for kinds with a `scale` subresource.
     #[must_use]
     pub fn replicas(&self) -> Option<i32> {
-        each!(self, it => it.replicas(), _it => None)
+        dispatch!(self, obj => obj.replicas(), _obj => None)
     }
 
-    /// Sets the wanted number of replicas; whether the kind has one.
+    /// Sets the desired replica count. Returns `false` if the kind has none.
     pub fn set_replicas(&mut self, replicas: i32) -> bool {
-        each!(self, it => Arc::make_mut(it).set_replicas(replicas), _it => false)
+        dispatch!(self, obj => Arc::make_mut(obj).set_replicas(replicas), _obj => false)
     }
 
     /// See [`Describe::progress`].
     #[must_use]
-    pub fn progress(&self) -> Option<Progress> {
-        each!(self, it => it.progress(), _it => None)
+    pub fn progress(&self) -> Option<WorkloadProgress> {
+        dispatch!(self, obj => obj.progress(), _obj => None)
     }
 
     /// See [`Describe::prepare_for_create`].
     pub fn prepare_for_create(&mut self) {
-        each!(
+        dispatch!(
             self,
-            it => Arc::make_mut(it).prepare_for_create(),
-            it => Arc::make_mut(it).prepare_for_create()
+            obj => Arc::make_mut(obj).prepare_for_create(),
+            obj => Arc::make_mut(obj).prepare_for_create()
         );
     }
 
-    /// A write of the main part keeps the stored status, and whatever else is not its own.
+    /// Preserves the stored status and other server-managed fields on update.
     pub fn prepare_for_update(&mut self, stored: &Object) {
         self.take_status(stored);
-        both!(
+        dispatch_pair!(
             (self, stored),
-            (it, stored) => Arc::make_mut(it).prepare_for_update(stored),
-            (_it, _stored) => {},
+            (obj, stored) => Arc::make_mut(obj).prepare_for_update(stored),
+            (_obj, _stored) => {},
             {}
         );
     }
 
-    /// Takes over the status of `from`, and nothing else.
+    /// Copies the status of `from`.
     pub fn take_status(&mut self, from: &Object) {
-        both!(
+        dispatch_pair!(
             (self, from),
-            (it, from) => Arc::make_mut(it).take_status(from),
-            (it, from) => Arc::make_mut(it).take_status(from),
+            (obj, from) => Arc::make_mut(obj).take_status(from),
+            (obj, from) => Arc::make_mut(obj).take_status(from),
             {}
         );
     }
 
-    /// Whether the wanted states are the same, with what Prova does not simulate of them.
+    /// Whether the specs are equal, including unsimulated fields.
     #[must_use]
     pub fn same_spec(&self, other: &Object) -> bool {
-        let rests_alike = || self.meta().rest.get("spec") == other.meta().rest.get("spec");
-        both!(
+        let same_rest = || self.meta().rest.get("spec") == other.meta().rest.get("spec");
+        dispatch_pair!(
             (self, other),
-            (it, other) => it.same_spec(other) && rests_alike(),
-            (it, other) => it.same_spec(other),
+            (obj, other) => obj.same_spec(other) && same_rest(),
+            (obj, other) => obj.same_spec(other),
             false
         )
     }
 
-    /// Fills in what nobody stated, by Kubernetes' defaults.
+    /// Applies Kubernetes' defaults.
     pub fn complete(&mut self) {
-        each!(self, it => Describe::complete(it), it => Stored::complete(it));
+        dispatch!(self, obj => Describe::complete(obj), obj => Unstructured::apply_defaults(obj));
     }
 
-    /// Finds everything that is wrong with its content.
+    /// Validates the object, except for its metadata.
     pub(super) fn check(&self, errors: &mut Vec<FieldError>) {
-        each!(self, it => it.check(errors), it => super::validation::unstructured::check(it, errors));
+        dispatch!(self, obj => obj.check(errors), obj => super::validation::unstructured::check(obj, errors));
     }
 
-    /// Finds everything that is wrong with its content as a change of `stored`.
+    /// Validates the object as an update of `stored`.
     pub(super) fn check_update(&self, stored: &Object, errors: &mut Vec<FieldError>) {
-        both!(
+        dispatch_pair!(
             (self, stored),
-            (it, stored) => it.check_update(stored, errors),
-            (it, stored) => super::validation::unstructured::check_update(it, stored, errors),
+            (obj, stored) => obj.check_update(stored, errors),
+            (obj, stored) => super::validation::unstructured::check_update(obj, stored, errors),
             {}
         );
     }
@@ -425,7 +427,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn an_object_survives_its_json_with_all_its_fields() {
+    fn typed_object_round_trips_with_unsimulated_fields() {
         let json = serde_json::json!({
             "apiVersion": "v1", "kind": "Pod",
             "metadata": {"name": "web", "namespace": "default", "labels": {"app": "web"},
@@ -437,16 +439,16 @@ mod tests {
         let pod: Object = serde_json::from_value(json.clone()).expect("a pod");
         assert_eq!(pod.kind(), Kind::Pod);
         assert_eq!(pod.key().to_string(), "default/web");
-        let again = pod.to_json();
+        let output = pod.to_json();
         for path in ["/metadata/selfLink", "/spec/dnsPolicy", "/spec/containers/0/securityContext"]
         {
-            assert_eq!(again.pointer(path), json.pointer(path), "{path}");
+            assert_eq!(output.pointer(path), json.pointer(path), "{path}");
         }
-        assert_eq!(serde_json::from_value::<Object>(again).expect("the same pod"), pod);
+        assert_eq!(serde_json::from_value::<Object>(output).expect("the same pod"), pod);
     }
 
     #[test]
-    fn an_object_of_any_kind_is_kept_as_it_was_written() {
+    fn unstructured_object_round_trips_unchanged() {
         for json in [
             serde_json::json!({"apiVersion": "networking.k8s.io/v1", "kind": "Ingress",
                 "metadata": {"name": "web", "namespace": "shop"}, "spec": {"rules": [{"host": "a"}]}}),
@@ -459,11 +461,11 @@ mod tests {
     }
 
     #[test]
-    fn changing_a_shared_object_leaves_the_other_alone() {
-        let one: Object = Pod::default().into();
-        let mut two = one.clone();
-        assert!(one.same(&two));
-        two.meta_mut().name = "other".into();
-        assert!(!one.same(&two) && one.meta().name.is_empty());
+    fn mutating_a_shared_object_copies_it() {
+        let original: Object = Pod::default().into();
+        let mut copy = original.clone();
+        assert!(original.same(&copy));
+        copy.meta_mut().name = "other".into();
+        assert!(!original.same(&copy) && original.meta().name.is_empty());
     }
 }

@@ -4,14 +4,14 @@
 
 use serde_json::Value;
 
-/// A part of an object and a field of that part: `("status", "readyReplicas")`.
-type Field = (&'static str, &'static str);
+/// A top-level section and one of its fields, such as `("status", "readyReplicas")`.
+type SectionField = (&'static str, &'static str);
 
-const OF_EVERY_WORKLOAD: &[Field] =
+const COMMON_WORKLOAD_FIELDS: &[SectionField] =
     &[("spec", "minReadySeconds"), ("status", "observedGeneration")];
 
-/// The counters in `status` that a workload of this kind omits; none for other kinds.
-fn counters(kind: &str) -> Option<&'static [&'static str]> {
+/// Returns the `omitempty` counters in a workload's status, or `None` for other kinds.
+fn status_counters(kind: &str) -> Option<&'static [&'static str]> {
     Some(match kind {
         "Deployment" => &[
             "availableReplicas",
@@ -29,25 +29,25 @@ fn counters(kind: &str) -> Option<&'static [&'static str]> {
     })
 }
 
-fn fields(kind: &str) -> impl Iterator<Item = Field> {
-    counters(kind).into_iter().flat_map(|counters| {
-        OF_EVERY_WORKLOAD.iter().copied().chain(counters.iter().map(|name| ("status", *name)))
+fn omitempty_fields(kind: &str) -> impl Iterator<Item = SectionField> {
+    status_counters(kind).into_iter().flat_map(|counters| {
+        COMMON_WORKLOAD_FIELDS.iter().copied().chain(counters.iter().map(|name| ("status", *name)))
     })
 }
 
-/// Whether `part.field` of a built-in kind is a number whose absence means zero.
+/// Whether a field of a built-in kind is a number whose absence means zero.
 #[must_use]
-pub fn is_omitted_when_zero(kind: &str, (part, field): (&str, &str)) -> bool {
-    fields(kind).any(|known| known.0 == part && known.1 == field)
+pub fn is_omitted_when_zero(kind: &str, (section, field): (&str, &str)) -> bool {
+    omitempty_fields(kind).any(|entry| entry.0 == section && entry.1 == field)
 }
 
-/// Removes these numbers from the JSON of a built-in kind where they are zero.
+/// Removes `omitempty` numbers that are zero from the JSON of a built-in kind.
 pub(super) fn omit_zeros(kind: &str, object: &mut Value) {
-    for (part, field) in fields(kind) {
-        if let Some(part) = object.get_mut(part).and_then(Value::as_object_mut)
-            && part.get(field).is_some_and(|number| *number == 0)
+    for (section, field) in omitempty_fields(kind) {
+        if let Some(section) = object.get_mut(section).and_then(Value::as_object_mut)
+            && section.get(field).is_some_and(|number| *number == 0)
         {
-            part.remove(field);
+            section.remove(field);
         }
     }
 }

@@ -1,7 +1,7 @@
 //! The columns in which `kubectl get` lists objects.
 //!
-//! Each kind's own file has its list; here stands what lists have in common. The API server makes
-//! these tables and kubectl only prints them, so that new kinds need no new kubectl.
+//! Each kind defines its own columns; this module has the shared helpers. The API server builds the tables
+//! and kubectl only prints them, so new kinds need no changes to kubectl.
 //!
 //! Source: kubernetes/kubernetes:pkg/printers/internalversion/printers.go.
 
@@ -11,10 +11,13 @@ use super::labels::{LabelSelector, Labels, Operator};
 use super::meta::{OwnerReference, Str, Time};
 use super::object::Resource;
 use super::pod::{Container, PodSpec};
-use super::unsimulated_fields::Rest;
+use super::unsimulated_fields::RawFields;
 use crate::kernel::{OrderedSet, Span};
 
-/// What stands for a field that nobody wrote and nobody fills in.
+#[doc(hidden)]
+pub use crate::aliases::printer_columns::*;
+
+/// The placeholder for an unset field that has no default.
 pub(super) const UNSET: &str = "<unset>";
 
 /// One column of a kind.
@@ -23,16 +26,16 @@ pub struct Column<T> {
     pub name: &'static str,
     /// Whether only `-o wide` shows it (priority 1).
     pub wide: bool,
-    /// What stands in an object's row at a moment.
+    /// Formats an object's cell at the given time.
     pub cell: fn(&T, Time) -> String,
 }
 
-/// What a column is called, whatever the kind.
+/// The kind-independent part of a column.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Heading {
-    /// As in `Column`.
+pub struct ColumnHeading {
+    /// The heading text.
     pub name: &'static str,
-    /// As in `Column`.
+    /// Whether only `-o wide` shows the column.
     pub wide: bool,
 }
 
@@ -47,134 +50,130 @@ impl<T> Column<T> {
         Column { name, wide: true, cell }
     }
 
-    /// What it is called.
-    pub(super) const fn heading(&self) -> Heading {
-        Heading { name: self.name, wide: self.wide }
+    pub(super) const fn heading(&self) -> ColumnHeading {
+        ColumnHeading { name: self.name, wide: self.wide }
     }
 }
 
 impl<T: Resource> Column<T> {
-    /// The object's name.
-    pub(super) const NAME: Column<T> = Column::new("Name", |it, _| it.meta().name.to_string());
-    /// How long it has been there.
+    pub(super) const NAME: Column<T> =
+        Column::new("Name", |object, _| object.meta().name.to_string());
     pub(super) const AGE: Column<T> =
-        Column::new("Age", |it, now| since(it.meta().creation_timestamp, now));
-    /// The names of the containers in its template.
-    pub(super) const CONTAINERS: Column<T> =
-        Column::wide("Containers", |it, _| of_containers(it, |container| &container.name));
-    /// The images of the containers in its template.
-    pub(super) const IMAGES: Column<T> =
-        Column::wide("Images", |it, _| of_containers(it, |container| &container.image));
+        Column::new("Age", |object, now| format_age(object.meta().creation_timestamp, now));
+    pub(super) const CONTAINERS: Column<T> = Column::wide("Containers", |object, _| {
+        join_container_field(object, |container| &container.name)
+    });
+    pub(super) const IMAGES: Column<T> = Column::wide("Images", |object, _| {
+        join_container_field(object, |container| &container.image)
+    });
 
-    /// What is known of every kind.
-    const PLAIN: &'static [Column<T>] = &[Column::NAME, Column::AGE];
+    /// The columns of kinds that define none.
+    const DEFAULT_COLUMNS: &'static [Column<T>] = &[Column::NAME, Column::AGE];
 
-    /// The columns of a kind.
-    const fn of_kind() -> &'static [Column<T>] {
-        if T::COLUMNS.is_empty() { Self::PLAIN } else { T::COLUMNS }
+    const fn for_kind() -> &'static [Column<T>] {
+        if T::COLUMNS.is_empty() { Self::DEFAULT_COLUMNS } else { T::COLUMNS }
     }
 }
 
-/// The headings of a kind.
-pub(super) fn headings<T: Resource>() -> Vec<Heading> {
-    Column::of_kind().iter().map(Column::<T>::heading).collect()
+pub(super) fn headings<T: Resource>() -> Vec<ColumnHeading> {
+    Column::for_kind().iter().map(Column::<T>::heading).collect()
 }
 
-/// An object's row.
+/// Returns an object's table row.
 pub(super) fn cells<T: Resource>(object: &T, now: Time) -> Vec<String> {
-    Column::of_kind().iter().map(|column| (column.cell)(object, now)).collect()
+    Column::for_kind().iter().map(|column| (column.cell)(object, now)).collect()
 }
 
-fn of_containers<T: Resource>(it: &T, word: fn(&Container) -> &Str) -> String {
-    let containers = it.pod_spec().map(|(_, spec): (_, &PodSpec)| spec.containers.iter());
-    let words: Vec<&str> = containers.into_iter().flatten().map(|one| word(one).as_str()).collect();
-    words.join(",")
+fn join_container_field<T: Resource>(object: &T, field: fn(&Container) -> &Str) -> String {
+    let containers = object.pod_spec().map(|(_, spec): (_, &PodSpec)| spec.containers.iter());
+    let values: Vec<&str> =
+        containers.into_iter().flatten().map(|container| field(container).as_str()).collect();
+    values.join(",")
 }
 
-/// A text, or what kubectl shows for none.
+/// Returns `<none>` for an empty string.
 pub(super) fn or_none(text: &str) -> String {
     if text.is_empty() { "<none>".to_owned() } else { text.to_owned() }
 }
 
-/// A text, or what stands for a field that nobody wrote and nobody fills in.
+/// Returns `<unset>` for an empty string.
 pub(super) fn or_unset(text: &str) -> String {
     (if text.is_empty() { UNSET } else { text }).to_owned()
 }
 
-/// The addresses outside that a cloud gave an object, each once and in their order.
+/// Returns the load balancer addresses from the status, sorted and deduplicated.
 ///
-/// Source: kubernetes/kubernetes:pkg/printers/internalversion/printers.go
-/// `loadBalancerStatusStringer`; the API server asks for the whole list always.
-pub(super) fn balancers(rest: &Rest) -> Vec<&str> {
-    fn address(own: &Value) -> Option<&str> {
-        let word = |field| own.get(field)?.as_str().filter(|word| !word.is_empty());
-        word("ip").or_else(|| word("hostname"))
+/// Source: kubernetes/kubernetes:pkg/printers/internalversion/printers.go `loadBalancerStatusStringer`. The
+/// API server never truncates the list.
+pub(super) fn load_balancer_addresses(rest: &RawFields) -> Vec<&str> {
+    fn address(entry: &Value) -> Option<&str> {
+        let text = |field| entry.get(field)?.as_str().filter(|text| !text.is_empty());
+        text("ip").or_else(|| text("hostname"))
     }
-    let given = rest.at("/status/loadBalancer/ingress").and_then(Value::as_array);
-    let all: OrderedSet<&str> = given.into_iter().flatten().filter_map(address).collect();
-    all.into_iter().collect()
+    let ingress = rest.at("/status/loadBalancer/ingress").and_then(Value::as_array);
+    let items: OrderedSet<&str> = ingress.into_iter().flatten().filter_map(address).collect();
+    items.into_iter().collect()
 }
 
-/// The first three of a list, and how many more there are.
-pub(super) fn some(all: impl Iterator<Item = String>) -> String {
-    const SHOWN: usize = 3;
-    let all: Vec<String> = all.collect();
-    match all.len() {
+/// Joins the first three items and appends the number of remaining ones.
+pub(super) fn format_first_three(items: impl Iterator<Item = String>) -> String {
+    const MAX_SHOWN: usize = 3;
+    let items: Vec<String> = items.collect();
+    match items.len() {
         0 => UNSET.to_owned(),
-        count if count <= SHOWN => all.join(","),
-        count => format!("{} + {} more...", all[..SHOWN].join(","), count - SHOWN),
+        count if count <= MAX_SHOWN => items.join(","),
+        count => format!("{} + {} more...", items[..MAX_SHOWN].join(","), count - MAX_SHOWN),
     }
 }
 
-/// How a volume may be mounted: `RWO,ROX`, always in this order.
+/// Formats access modes like `RWO,ROX`, in a fixed order.
 ///
 /// Source: kubernetes/kubernetes:pkg/apis/core/helper/helpers.go `GetAccessModesAsString`.
-pub(super) fn access(modes: &[Str]) -> String {
+pub(super) fn format_access_modes(modes: &[Str]) -> String {
     let short = [
         ("ReadWriteOnce", "RWO"),
         ("ReadOnlyMany", "ROX"),
         ("ReadWriteMany", "RWX"),
         ("ReadWriteOncePod", "RWOP"),
     ];
-    let stated = short.iter().filter(|(mode, _)| modes.iter().any(|own| own == mode));
-    stated.map(|(_, short)| *short).collect::<Vec<_>>().join(",")
+    let present = short.iter().filter(|(mode, _)| modes.iter().any(|name| name == mode));
+    present.map(|(_, short)| *short).collect::<Vec<_>>().join(",")
 }
 
-/// An owner as kubectl names it: `statefulset.apps/web`.
-pub(super) fn owner(owner: &OwnerReference) -> String {
+/// Formats an owner like `statefulset.apps/web`.
+pub(super) fn format_owner(owner: &OwnerReference) -> String {
     let (kind, group) = (owner.kind.name().to_ascii_lowercase(), owner.kind.group());
-    let point = if group.is_empty() { "" } else { "." };
-    format!("{kind}{point}{group}/{}", owner.name)
+    let dot = if group.is_empty() { "" } else { "." };
+    format!("{kind}{dot}{group}/{}", owner.name)
 }
 
-/// How long ago that was. Two clocks may differ by less than two seconds; what lies farther ahead
-/// cannot be.
-pub(super) fn since(moment: Option<Time>, now: Time) -> String {
-    const AHEAD: Span = Span::secs(2);
-    match moment {
+/// Formats the time elapsed since `time`. Tolerates less than two seconds of clock skew.
+pub(super) fn format_age(time: Option<Time>, now: Time) -> String {
+    const MAX_CLOCK_SKEW: Span = Span::secs(2);
+    match time {
         None => "<unknown>".to_owned(),
-        Some(Time(moment)) if moment.since(now.0) >= AHEAD => "<invalid>".to_owned(),
-        Some(Time(moment)) => human(now.0.since(moment)),
+        Some(Time(time)) if time.since(now.0) >= MAX_CLOCK_SKEW => "<invalid>".to_owned(),
+        Some(Time(time)) => human_duration(now.0.since(time)),
     }
 }
 
-/// Labels as a selector: `app=web,tier=front`.
-pub(super) fn labels(labels: &Labels) -> String {
+/// Formats labels like `app=web,tier=front`.
+pub(super) fn format_labels(labels: &Labels) -> String {
     let pairs: Vec<String> = labels.iter().map(|(key, value)| format!("{key}={value}")).collect();
     or_none(&pairs.join(","))
 }
 
-/// A selector as kubectl writes it, by key: `app=web,!old,tier in (a,b)`.
+/// Formats a selector like kubectl, sorted by key: `app=web,!old,tier in (a,b)`.
 ///
 /// Source: kubernetes/apimachinery:pkg/labels/selector.go `String`.
 pub fn selector(selector: &LabelSelector) -> String {
     let equal = selector.match_labels.iter().map(|(key, value)| (key, format!("{key}={value}")));
-    let wanted = selector.match_expressions.iter().map(|wanted| {
-        let key = &wanted.key;
-        let mut values = wanted.values.clone();
+    let expressions = selector.match_expressions.iter().map(|expr| {
+        let key = &expr.key;
+        let mut values = expr.values.clone();
         values.sort();
         let values = values.join(",");
-        let text = match wanted.operator {
+        let text = match expr.operator {
             Operator::In => format!("{key} in ({values})"),
             Operator::NotIn => format!("{key} notin ({values})"),
             Operator::Exists => key.to_string(),
@@ -184,36 +183,36 @@ pub fn selector(selector: &LabelSelector) -> String {
         };
         (key, text)
     });
-    let mut all: Vec<(&Str, String)> = equal.chain(wanted).collect();
-    all.sort_by_key(|(key, _)| *key);
-    or_none(&all.into_iter().map(|(_, text)| text).collect::<Vec<_>>().join(","))
+    let mut items: Vec<(&Str, String)> = equal.chain(expressions).collect();
+    items.sort_by_key(|(key, _)| *key);
+    or_none(&items.into_iter().map(|(_, text)| text).collect::<Vec<_>>().join(","))
 }
 
-/// A span as kubectl shows ages: two units at most, and fewer the longer it is.
+/// Formats a duration like kubectl's AGE column, with at most two units.
 ///
 /// Source: kubernetes/apimachinery:pkg/util/duration/duration.go, `HumanDuration`.
 #[must_use]
-pub fn human(span: Span) -> String {
+pub fn human_duration(span: Span) -> String {
     human_seconds(span.as_secs())
 }
 
-/// [`human`] for ages that may be too long for a [`Span`].
+/// [`human_duration`] for ages that may be too long for a [`Span`].
 #[doc(hidden)]
 pub fn human_seconds(seconds: u64) -> String {
     let (minutes, hours) = (seconds / 60, seconds / 3600);
     let (days, years) = (hours / 24, hours / 24 / 365);
-    let two = |large: u64, one: &str, small: u64, other: &str| {
-        if small == 0 { format!("{large}{one}") } else { format!("{large}{one}{small}{other}") }
+    let two_units = |large: u64, unit: &str, small: u64, subunit: &str| {
+        if small == 0 { format!("{large}{unit}") } else { format!("{large}{unit}{small}{subunit}") }
     };
     match () {
         () if seconds < 120 => format!("{seconds}s"),
-        () if minutes < 10 => two(minutes, "m", seconds % 60, "s"),
+        () if minutes < 10 => two_units(minutes, "m", seconds % 60, "s"),
         () if minutes < 180 => format!("{minutes}m"),
-        () if hours < 8 => two(hours, "h", minutes % 60, "m"),
+        () if hours < 8 => two_units(hours, "h", minutes % 60, "m"),
         () if hours < 48 => format!("{hours}h"),
-        () if days < 8 => two(days, "d", hours % 24, "h"),
+        () if days < 8 => two_units(days, "d", hours % 24, "h"),
         () if years < 2 => format!("{days}d"),
-        () if years < 8 => two(years, "y", days % 365, "d"),
+        () if years < 8 => two_units(years, "y", days % 365, "d"),
         () => format!("{years}y"),
     }
 }
@@ -226,7 +225,7 @@ mod tests {
     use serde_json::json;
 
     #[test]
-    fn ages_are_short() {
+    fn ages_use_at_most_two_units() {
         for (seconds, text) in [
             (0, "0s"),
             (119, "119s"),
@@ -238,12 +237,12 @@ mod tests {
             (30 * 86_400, "30d"),
             (800 * 86_400, "2y70d"),
         ] {
-            assert_eq!(human(Span::secs(seconds)), text);
+            assert_eq!(human_duration(Span::secs(seconds)), text);
         }
     }
 
     #[test]
-    fn every_kind_has_a_name_and_its_rows_fit_its_headings() {
+    fn every_kind_has_a_name_column_and_one_cell_per_heading() {
         let now = Time(SimTime::from_secs(90));
         for kind in Kind::ALL {
             let headings = kind.columns();
@@ -257,13 +256,13 @@ mod tests {
     }
 
     #[test]
-    fn a_row_reads_as_kubectl_prints_it() {
+    fn rows_match_kubectl_output() {
         let row = |kind: Kind, json: serde_json::Value| {
             let object = Object::from_json(kind, json).expect("an object");
             let headings = kind.columns().into_iter();
             let cells = headings.zip(object.cells(Time(SimTime::from_secs(90))));
-            let shown = cells.filter(|(heading, _)| !heading.wide).map(|(_, cell)| cell);
-            shown.collect::<Vec<_>>().join(" | ")
+            let visible = cells.filter(|(heading, _)| !heading.wide).map(|(_, cell)| cell);
+            visible.collect::<Vec<_>>().join(" | ")
         };
         let meta = json!({"name": "web", "creationTimestamp": "2026-01-01T00:00:00Z"});
         let waiting = json!({"name": "c", "state": {"waiting": {"reason": "CrashLoopBackOff"}},

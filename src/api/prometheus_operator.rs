@@ -6,7 +6,7 @@ use super::Kind;
 use super::kind::CustomKind;
 use super::kind_metadata::facts;
 
-/// Servers that collect metrics.
+/// The Prometheus kind, which runs servers that collect metrics.
 pub const PROMETHEUS: Kind = Kind::Custom(CustomKind::known(&facts!(
     Prometheus,
     "prometheuses",
@@ -17,7 +17,7 @@ pub const PROMETHEUS: Kind = Kind::Custom(CustomKind::known(&facts!(
     COUNTED,
     Stored
 )));
-/// Servers that send the alerts of those to people.
+/// The Alertmanager kind, which runs servers that deliver alerts.
 pub const ALERTMANAGER: Kind = Kind::Custom(CustomKind::known(&facts!(
     Alertmanager,
     "alertmanagers",
@@ -28,5 +28,5 @@ pub const ALERTMANAGER: Kind = Kind::Custom(CustomKind::known(&facts!(
     COUNTED,
     Stored
 )));
-/// Both.
+/// All simulated kinds of the Prometheus operator.
 pub const KINDS: [Kind; 2] = [PROMETHEUS, ALERTMANAGER];

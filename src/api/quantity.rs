@@ -1,7 +1,7 @@
 //! Resource quantities: `100m`, `64Mi`, `1e3`.
 //!
-//! A quantity remembers its value and the style it was written in. Values are kept in
-//! billionths, the finest that Kubernetes keeps.
+//! A quantity stores its value and its notation. Values are stored in billionths, the finest precision that
+//! Kubernetes supports.
 
 use std::fmt;
 use std::str::FromStr;
@@ -12,7 +12,10 @@ use serde::{Deserialize, Deserializer, Serialize, Serializer};
 use super::meta::Str;
 use crate::kernel::OrderedMap;
 
-/// The style of writing a quantity.
+#[doc(hidden)]
+pub use crate::aliases::quantity::*;
+
+/// The notation of a quantity.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Format {
     /// `100m`, `2k`: powers of ten.
@@ -29,7 +32,7 @@ pub enum Format {
 pub struct Quantity {
     /// The value in billionths.
     pub nano: i128,
-    /// How it was written.
+    /// The notation used for formatting.
     pub format: Format,
 }
 
@@ -43,13 +46,13 @@ const NANO: i128 = 1_000_000_000;
 const MAX_UNITS: i128 = i64::MAX as i128;
 
 impl Quantity {
-    /// `milli` thousandths, as CPUs are counted.
+    /// Creates a quantity from thousandths, such as millicores.
     #[must_use]
     pub fn from_milli(milli: i64) -> Self {
         Quantity { nano: i128::from(milli) * 1_000_000, format: Format::DecimalSI }
     }
 
-    /// A whole number of units.
+    /// Creates a quantity from whole units.
     #[must_use]
     pub fn from_units(units: i64, format: Format) -> Self {
         Quantity { nano: i128::from(units) * NANO, format }
@@ -69,8 +72,7 @@ impl Quantity {
         self.in_units::<1_000_000>().unwrap_or_else(|| self.scaled_value(-3))
     }
 
-    /// In units of `NANOS`, rounded up, if the amount is not negative and has 64 bits: most have, and
-    /// dividing them is ten times quicker.
+    /// Fast path for non-negative 64-bit amounts, whose division is ten times faster. Rounds up.
     #[inline]
     fn in_units<const NANOS: u64>(&self) -> Option<i64> {
         Some(u64::try_from(self.nano).ok()?.div_ceil(NANOS).cast_signed())
@@ -81,10 +83,10 @@ impl Quantity {
     pub fn scaled_value(&self, scale: i32) -> i64 {
         let value = match u32::try_from(scale + 9) {
             Ok(power) => match 10i128.checked_pow(power) {
-                Some(unit) => div_away(self.nano, unit),
+                Some(unit) => div_away_from_zero(self.nano, unit),
                 None => self.nano.signum(),
             },
-            // Finer than is kept: exact, with zeros behind.
+            // The scale is finer than the stored precision, so the result is exact.
             Err(_) => 10i128
                 .checked_pow((scale + 9).unsigned_abs())
                 .and_then(|factor| self.nano.checked_mul(factor))
@@ -93,26 +95,26 @@ impl Quantity {
         i64::try_from(value).unwrap_or(if value < 0 { i64::MIN } else { i64::MAX })
     }
 
-    /// Rounds away from zero to a multiple of `10^scale`; whether nothing had to be rounded.
+    /// Rounds away from zero to a multiple of `10^scale`. Returns whether the value was already exact.
     pub fn round_up(&mut self, scale: i32) -> bool {
         let Some(unit) = u32::try_from(scale + 9).ok().and_then(|power| 10i128.checked_pow(power))
         else {
             return true;
         };
-        let rounded = div_away(self.nano, unit) * unit;
+        let rounded = div_away_from_zero(self.nano, unit) * unit;
         let exact = rounded == self.nano;
         self.nano = rounded;
         exact
     }
 
-    /// The sum; a zero takes over the style of what is added to it.
+    /// Returns the sum. If `self` is zero, it has the format of `other`.
     #[must_use]
     pub fn plus(self, other: Quantity) -> Quantity {
         let format = if self.nano == 0 { other.format } else { self.format };
         Quantity { nano: self.nano.saturating_add(other.nano), format }
     }
 
-    /// The difference; a zero takes over the style of what is taken from it.
+    /// Returns the difference. If `self` is zero, it has the format of `other`.
     #[must_use]
     pub fn minus(self, other: Quantity) -> Quantity {
         let format = if self.nano == 0 { other.format } else { self.format };
@@ -120,16 +122,15 @@ impl Quantity {
     }
 }
 
-/// Division that rounds away from zero.
-fn div_away(a: i128, b: i128) -> i128 {
+fn div_away_from_zero(a: i128, b: i128) -> i128 {
     let quotient = a / b;
     if a % b == 0 { quotient } else { quotient + a.signum() }
 }
 
-/// A quantity's text in its parts: sign, digits before and after the point, suffix.
+/// The parts of a quantity string: sign, integer digits, fraction digits and suffix.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Parts<'a> {
-    /// Whether there is no minus.
+pub struct QuantityParts<'a> {
+    /// Whether the quantity has no minus sign.
     pub positive: bool,
     /// Digits before the point without leading zeros; `0` when there are none.
     pub integer: &'a str,
@@ -139,12 +140,12 @@ pub struct Parts<'a> {
     pub suffix: &'a str,
 }
 
-impl<'a> Parts<'a> {
-    /// Splits a text.
+impl<'a> QuantityParts<'a> {
+    /// Splits a quantity string into its parts.
     ///
-    /// Errors: something stands behind the suffix.
+    /// Errors: unexpected characters follow the suffix.
     /// Source: kubernetes/apimachinery:pkg/api/resource/quantity.go, `parseQuantityString`.
-    pub fn split(text: &'a str) -> Result<Parts<'a>, QuantityError> {
+    pub fn split(text: &'a str) -> Result<QuantityParts<'a>, QuantityError> {
         let (positive, rest) = match text.as_bytes().first() {
             Some(b'-') => (false, &text[1..]),
             Some(b'+') => (true, &text[1..]),
@@ -152,14 +153,14 @@ impl<'a> Parts<'a> {
         };
         let (integer, rest) = split_while(rest.trim_start_matches('0'), |c| c.is_ascii_digit());
         let (fraction, rest) = match rest.strip_prefix('.') {
-            Some(behind) => split_while(behind, |c| c.is_ascii_digit()),
+            Some(tail) => split_while(tail, |c| c.is_ascii_digit()),
             None => ("", rest),
         };
         let (_, tail) = split_while(rest, |c| "eEinumkKMGTP".contains(c));
         let tail = tail.strip_prefix(['-', '+']).unwrap_or(tail);
         if tail.chars().all(|c| c.is_ascii_digit()) {
             let integer = if integer.is_empty() { "0" } else { integer };
-            Ok(Parts { positive, integer, fraction, suffix: rest })
+            Ok(QuantityParts { positive, integer, fraction, suffix: rest })
         } else {
             Err(QuantityError)
         }
@@ -170,8 +171,8 @@ fn split_while(text: &str, keep: impl Fn(char) -> bool) -> (&str, &str) {
     text.split_at(text.find(|c| !keep(c)).unwrap_or(text.len()))
 }
 
-/// What a suffix multiplies by: a base, its power, and the style it belongs to.
-fn interpret(suffix: &str) -> Option<(u32, i32, Format)> {
+/// Returns the base, exponent and format of a suffix.
+fn parse_suffix(suffix: &str) -> Option<(u32, i32, Format)> {
     const DECIMAL: [(&str, i32); 10] = [
         ("n", -9),
         ("u", -6),
@@ -201,7 +202,7 @@ fn interpret(suffix: &str) -> Option<(u32, i32, Format)> {
 }
 
 impl std::hash::Hash for Quantity {
-    /// As equality: by value, however it was written.
+    /// Hashes only the value, consistent with `PartialEq`.
     fn hash<H: std::hash::Hasher>(&self, state: &mut H) {
         self.nano.hash(state);
     }
@@ -227,7 +228,7 @@ impl Ord for Quantity {
     }
 }
 
-/// Why a text is not a quantity.
+/// An error from parsing a quantity.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct QuantityError;
 
@@ -240,17 +241,16 @@ impl fmt::Display for QuantityError {
 impl FromStr for Quantity {
     type Err = QuantityError;
 
-    /// Reads a quantity. What is finer than a billionth is rounded away from zero, so that
-    /// whoever asks for something gets something.
+    /// Parses a quantity. Rounds away from zero to billionths, so a nonzero request stays nonzero.
     ///
     /// Source: kubernetes/apimachinery:pkg/api/resource/quantity.go, `ParseQuantity`.
     fn from_str(text: &str) -> Result<Self, QuantityError> {
         if text.is_empty() {
             return Err(QuantityError);
         }
-        let parts = Parts::split(text)?;
-        let (base, power, mut format) = interpret(parts.suffix).ok_or(QuantityError)?;
-        let magnitude = nano_of(&parts, base, power);
+        let parts = QuantityParts::split(text)?;
+        let (base, power, mut format) = parse_suffix(parts.suffix).ok_or(QuantityError)?;
+        let magnitude = magnitude_in_nanos(&parts, base, power);
         let capped =
             if format == Format::BinarySI { magnitude.min(MAX_UNITS * NANO) } else { magnitude };
         if format == Format::BinarySI && capped > 0 && capped < NANO {
@@ -261,39 +261,39 @@ impl FromStr for Quantity {
 }
 
 /// The magnitude in billionths, rounded up, saturating.
-fn nano_of(parts: &Parts<'_>, base: u32, power: i32) -> i128 {
+fn magnitude_in_nanos(parts: &QuantityParts<'_>, base: u32, power: i32) -> i128 {
     // Digits beyond these cannot change a value that is rounded to billionths and saturates.
-    const KEPT: usize = 36;
+    const MAX_DIGITS: usize = 36;
     let digits: Vec<u8> = parts.integer.bytes().chain(parts.fraction.bytes()).collect();
     let leading = digits.iter().take_while(|digit| **digit == b'0').count();
     let significant = &digits[leading..];
-    let kept = significant.len().min(KEPT);
+    let kept = significant.len().min(MAX_DIGITS);
     let dropped = significant.len() - kept;
-    let lost = significant[kept..].iter().any(|digit| *digit != b'0');
+    let inexact = significant[kept..].iter().any(|digit| *digit != b'0');
     let mantissa =
         significant[..kept].iter().fold(0i128, |sum, digit| sum * 10 + i128::from(digit - b'0'));
     if mantissa == 0 {
         return 0;
     }
-    let places = i64::try_from(parts.fraction.len()).unwrap_or(i64::MAX / 2);
+    let decimals = i64::try_from(parts.fraction.len()).unwrap_or(i64::MAX / 2);
     let dropped = i64::try_from(dropped).unwrap_or(i64::MAX / 2);
     let decimal = if base == 10 { i64::from(power) } else { 0 };
     let binary = if base == 2 { power.unsigned_abs() } else { 0 };
-    let exponent = 9 + decimal - places + dropped;
-    // Binary factors up to 2^60 first: with a negative exponent they keep it exact as long as
-    // the product fits; where it does not, the value is far above the cap.
+    let exponent = 9 + decimal - decimals + dropped;
+    // Apply the binary factor (up to 2^60) first, so that a negative exponent loses no precision. If the
+    // product overflows, the value is far above the cap anyway.
     let mantissa = mantissa.saturating_mul(1i128 << binary);
-    let ten = |power: i64| u32::try_from(power).ok().and_then(|power| 10i128.checked_pow(power));
+    let pow10 = |power: i64| u32::try_from(power).ok().and_then(|power| 10i128.checked_pow(power));
     if exponent >= 0 {
-        return ten(exponent).map_or(i128::MAX, |factor| mantissa.saturating_mul(factor));
+        return pow10(exponent).map_or(i128::MAX, |factor| mantissa.saturating_mul(factor));
     }
-    let rounded = ten(-exponent).map_or(1, |unit| div_away(mantissa, unit));
-    rounded + i128::from(lost && mantissa % ten(-exponent).unwrap_or(1) == 0)
+    let rounded = pow10(-exponent).map_or(1, |unit| div_away_from_zero(mantissa, unit));
+    rounded + i128::from(inexact && mantissa % pow10(-exponent).unwrap_or(1) == 0)
 }
 
 impl fmt::Display for Quantity {
-    /// The canonical form: the largest unit that leaves a whole number. What would need a larger unit
-    /// than there is has an exponent instead.
+    /// Formats the canonical form: the largest suffix that leaves an integer. Beyond the largest suffix, an
+    /// exponent is used.
     ///
     /// Source: kubernetes/apimachinery:pkg/api/resource/quantity.go, `CanonicalizeBytes`, and
     /// pkg/api/resource/quantity_test.go, `TestQuantityString`.
@@ -304,15 +304,15 @@ impl fmt::Display for Quantity {
             return f.write_str("0");
         }
         let mut by_exponent = self.format == Format::DecimalExponent;
-        let whole = self.nano % NANO == 0;
-        if self.format == Format::BinarySI && whole && self.nano.abs() >= 1024 * NANO {
-            let (units, times) = without(self.nano / NANO, 1024);
+        let is_integer = self.nano % NANO == 0;
+        if self.format == Format::BinarySI && is_integer && self.nano.abs() >= 1024 * NANO {
+            let (units, times) = remove_factors(self.nano / NANO, 1024);
             if let Some(suffix) = BINARY.get(times) {
                 return write!(f, "{units}{suffix}");
             }
             by_exponent = true;
         }
-        let (mantissa, thousands) = without(self.nano, 1000);
+        let (mantissa, thousands) = remove_factors(self.nano, 1000);
         match DECIMAL.get(thousands) {
             Some(&"") => write!(f, "{mantissa}"),
             Some(suffix) if !by_exponent => write!(f, "{mantissa}{suffix}"),
@@ -321,9 +321,8 @@ impl fmt::Display for Quantity {
     }
 }
 
-/// Divides a number, which must not be 0, by a factor until something would be left over. Returns the result,
-/// and how often it was divided.
-const fn without(mut number: i128, factor: i128) -> (i128, usize) {
+/// Divides a nonzero number by `factor` as often as possible. Returns the result and the count.
+const fn remove_factors(mut number: i128, factor: i128) -> (i128, usize) {
     let mut times = 0;
     while number % factor == 0 {
         number /= factor;
@@ -344,7 +343,7 @@ impl<'de> Deserialize<'de> for Quantity {
     }
 }
 
-/// A quantity is a text; people also write plain numbers.
+/// Accepts a quantity as a string or as a number.
 struct QuantityVisitor;
 
 impl Visitor<'_> for QuantityVisitor {
@@ -376,7 +375,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn small_amounts_are_rounded_as_large_ones() {
+    fn fast_path_rounds_like_scaled_value() {
         let edge = i128::from(u64::MAX);
         for nano in [0, 1, 999_999, 1_000_000, 1_000_001, NANO, NANO + 1, edge, edge + 1, -1] {
             let amount = Quantity { nano, format: Format::DecimalSI };
@@ -386,7 +385,7 @@ mod tests {
     }
 
     #[test]
-    fn the_text_of_a_quantity_is_canonical() {
+    fn quantities_display_in_canonical_form() {
         for (text, canonical) in [
             ("1024Mi", "1Gi"),
             ("1000M", "1G"),
@@ -405,7 +404,7 @@ mod tests {
     }
 
     #[test]
-    fn sums_beyond_the_largest_unit_keep_their_size() {
+    fn values_beyond_the_largest_suffix_display_exactly() {
         let sum =
             |units: i128| Quantity { nano: units * NANO, format: Format::BinarySI }.to_string();
         assert_eq!(sum(3 << 69), "1536Ei");
@@ -415,15 +414,17 @@ mod tests {
     }
 
     #[test]
-    fn nonsense_is_no_quantity() {
-        let far = "1e-2147483648";
-        for text in ["", "1i", "1e", " 1", "1 ", "1+1.0M", "ten", "1Kb", "1e2147483648", far] {
+    fn rejects_invalid_quantities() {
+        let min_exponent = "1e-2147483648";
+        for text in
+            ["", "1i", "1e", " 1", "1 ", "1+1.0M", "ten", "1Kb", "1e2147483648", min_exponent]
+        {
             assert_eq!(text.parse::<Quantity>(), Err(QuantityError), "{text}");
         }
     }
 
     #[test]
-    fn absurd_exponents_saturate() {
+    fn extreme_exponents_saturate() {
         let huge: Quantity = "1e9999".parse().expect("a quantity");
         assert_eq!(huge.value(), i64::MAX);
         let tiny: Quantity = "1e-9999".parse().expect("a quantity");

@@ -3,22 +3,22 @@
 use serde::{Deserialize, Serialize};
 
 use super::kind_behavior::Describe;
-use super::kind_metadata::{Facts, facts};
+use super::kind_metadata::{KindMetadata, facts};
 use super::meta::{ObjectMeta, Str};
 
-/// The account of pods that name none.
+/// The service account of pods that do not specify one.
 pub const DEFAULT_SERVICE_ACCOUNT: Str = arcstr::literal!("default");
 
-/// As whom a pod calls the API server.
+/// The identity with which a pod calls the API server.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
 pub struct ServiceAccount {
-    /// The name that pods carry in `serviceAccountName`.
+    /// Pods refer to the object's name in `serviceAccountName`.
     pub metadata: ObjectMeta,
 }
 
 impl Describe for ServiceAccount {
-    const FACTS: Facts = facts!(
+    const FACTS: KindMetadata = facts!(
         ServiceAccount,
         "serviceaccounts",
         ["sa"],
@@ -30,7 +30,7 @@ impl Describe for ServiceAccount {
     );
 }
 
-/// As whom a service account calls: `system:serviceaccount:NAMESPACE:NAME`.
+/// Returns a service account's user name: `system:serviceaccount:NAMESPACE:NAME`.
 ///
 /// Source: kubernetes/apiserver:pkg/authentication/serviceaccount/util.go `MakeUsername`.
 #[must_use]
@@ -38,9 +38,12 @@ pub fn user_name(namespace: &str, name: &str) -> Str {
     arcstr::format!("system:serviceaccount:{namespace}:{name}")
 }
 
-/// As whom the programs of a pod in `namespace` call.
+/// Returns the user name of the service account of a pod in `namespace`.
 #[must_use]
 pub fn user_of_pods(namespace: &str, spec: &super::PodSpec) -> Str {
-    let own = &spec.service_account_name;
-    user_name(namespace, &if own.is_empty() { DEFAULT_SERVICE_ACCOUNT } else { own.clone() })
+    let account = &spec.service_account_name;
+    user_name(
+        namespace,
+        &if account.is_empty() { DEFAULT_SERVICE_ACCOUNT } else { account.clone() },
+    )
 }

@@ -9,28 +9,28 @@ use std::sync::Arc;
 use serde_json::{Value, json};
 
 use super::service::{Service, ServiceType};
-use super::service_traffic::AFFINITY;
+use super::service_traffic::DEFAULT_AFFINITY_TIMEOUT;
 
 const CLUSTER_IPS: &str = "clusterIPs";
 
-/// Fills in the fields that are absent; a Service that lacks none stays shared.
-pub(super) fn complete(service: &mut Arc<Service>) {
-    let stated = service.metadata.rest.get("spec");
-    let mut missing = defaults(service);
-    missing.retain(|(name, _)| stated.and_then(|spec| spec.get(name)).is_none());
+/// Sets the missing fields. The Service is copied only if it changes.
+pub(super) fn apply_defaults(service: &mut Arc<Service>) {
+    let raw_spec = service.metadata.rest.get("spec");
+    let mut missing = default_fields(service);
+    missing.retain(|(name, _)| raw_spec.and_then(|spec| spec.get(name)).is_none());
     if missing.is_empty() {
         return;
     }
-    let mut spec = stated.and_then(Value::as_object).cloned().unwrap_or_default();
+    let mut spec = raw_spec.and_then(Value::as_object).cloned().unwrap_or_default();
     spec.extend(missing.into_iter().map(|(name, value)| (name.to_owned(), value)));
     Arc::make_mut(service).metadata.rest.set("spec", Some(Value::Object(spec)));
 }
 
-fn defaults(service: &Service) -> Vec<(&'static str, Value)> {
+fn default_fields(service: &Service) -> Vec<(&'static str, Value)> {
     let spec = &service.spec;
     let mut fields = Vec::new();
     if spec.session_affinity == "ClientIP" {
-        let config = json!({"clientIP": {"timeoutSeconds": AFFINITY.as_secs()}});
+        let config = json!({"clientIP": {"timeoutSeconds": DEFAULT_AFFINITY_TIMEOUT.as_secs()}});
         fields.push(("sessionAffinityConfig", config));
     }
     if spec.kind == ServiceType::ExternalName {
@@ -47,20 +47,20 @@ fn defaults(service: &Service) -> Vec<(&'static str, Value)> {
         fields.push((CLUSTER_IPS, json!([spec.cluster_ip])));
     }
     // The endpoints of a headless Service without a selector may be of any family.
-    let takes_any = spec.is_headless() && spec.selector.is_empty();
+    let any_family = spec.is_headless() && spec.selector.is_empty();
     let policy = service.metadata.rest.at("/spec/ipFamilyPolicy");
-    let has_both = takes_any && policy.is_none_or(|policy| policy != "SingleStack");
-    let policy = if takes_any { "RequireDualStack" } else { "SingleStack" };
+    let dual_stack = any_family && policy.is_none_or(|policy| policy != "SingleStack");
+    let policy = if any_family { "RequireDualStack" } else { "SingleStack" };
     fields.push(("ipFamilyPolicy", json!(policy)));
-    fields.push(("ipFamilies", if has_both { json!(["IPv4", "IPv6"]) } else { json!(["IPv4"]) }));
+    fields.push(("ipFamilies", if dual_stack { json!(["IPv4", "IPv6"]) } else { json!(["IPv4"]) }));
     fields
 }
 
-/// Lets `clusterIPs` follow an update that changes `clusterIP` alone.
+/// Resets `clusterIPs` if an update changes only `clusterIP`.
 ///
 /// Source: kubernetes/kubernetes:pkg/registry/core/service/storage/storage.go `normalizeClusterIPs`.
-pub(super) fn follow_cluster_ip(service: &mut Service, stored: &Service) {
-    let list = |of: &Service| of.metadata.rest.get("spec")?.get(CLUSTER_IPS).cloned();
+pub(super) fn normalize_cluster_ips(service: &mut Service, stored: &Service) {
+    let list = |svc: &Service| svc.metadata.rest.get("spec")?.get(CLUSTER_IPS).cloned();
     if service.spec.cluster_ip == stored.spec.cluster_ip || list(service) != list(stored) {
         return;
     }

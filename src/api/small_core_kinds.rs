@@ -9,13 +9,13 @@ use super::conditions::Conditions;
 use super::defaulting;
 use super::kind::Kind;
 use super::kind_behavior::{Describe, status_with_conditions};
-use super::kind_metadata::{Facts, facts};
+use super::kind_metadata::{KindMetadata, facts};
 use super::labels::Labels;
 use super::meta::{ObjectKey, ObjectMeta, Str, Time, Uid};
 use super::printer_columns::{self, Column};
 use super::validation::{self, FieldError};
 
-/// The finalizer that every namespace is born with: it goes when the namespace is empty.
+/// The finalizer on every new namespace. It is removed once the namespace is empty.
 /// Source: kubernetes/api:core/v1/types.go, `FinalizerKubernetes`.
 pub const FINALIZER_KUBERNETES: Str = arcstr::literal!("kubernetes");
 
@@ -23,103 +23,103 @@ pub const FINALIZER_KUBERNETES: Str = arcstr::literal!("kubernetes");
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
 pub struct Namespace {
-    /// Name.
+    /// Standard object metadata.
     pub metadata: ObjectMeta,
-    /// Finalizers (`kubernetes`) that must be gone before the namespace is.
+    /// The desired state.
     pub spec: NamespaceSpec,
-    /// Active or Terminating.
+    /// The observed state.
     pub status: NamespaceStatus,
 }
 
-/// The wanted state of a namespace.
+/// The desired state of a namespace.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
 pub struct NamespaceSpec {
-    /// Who must still clean up.
+    /// The finalizers that must be removed before the namespace is deleted.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub finalizers: Vec<Str>,
 }
 
-/// Where a namespace stands.
+/// The observed state of a namespace.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
 pub struct NamespaceStatus {
-    /// Active or Terminating.
+    /// The lifecycle phase.
     pub phase: NamespacePhase,
-    /// What keeps a namespace that is being deleted.
+    /// The conditions that explain what blocks deletion.
     #[serde(skip_serializing_if = "Conditions::is_empty")]
     pub conditions: Conditions,
 }
 
-/// Active or Terminating.
+/// The lifecycle phase of a namespace.
 #[derive(
     Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize,
 )]
 pub enum NamespacePhase {
-    /// Objects may be created in it.
+    /// Objects can be created in the namespace.
     #[default]
     Active,
-    /// It is being emptied.
+    /// The namespace and its contents are being deleted.
     Terminating,
 }
 
-/// A claim that must be renewed: node heartbeats and leader election.
+/// A renewable lease, used for node heartbeats and leader election.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
 pub struct Lease {
-    /// Name.
+    /// Standard object metadata.
     pub metadata: ObjectMeta,
-    /// The claim.
+    /// The holder and timing of the lease.
     pub spec: LeaseSpec,
 }
 
-/// The claim itself.
+/// The holder and timing of a Lease.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
 pub struct LeaseSpec {
-    /// Who holds it.
+    /// The identity of the current holder.
     #[serde(skip_serializing_if = "Str::is_empty")]
     pub holder_identity: Str,
-    /// How long it lasts without renewal \[s\].
+    /// Seconds for which the lease is valid without renewal.
     pub lease_duration_seconds: i32,
-    /// When this holder got it.
+    /// The time when the current holder acquired the lease.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub acquire_time: Option<Time>,
-    /// When it was last renewed.
+    /// The time of the last renewal.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub renew_time: Option<Time>,
-    /// How often the holder changed.
+    /// The number of times that the holder has changed.
     pub lease_transitions: i32,
 }
 
-/// Something that happened, told to people. Kept for an hour.
+/// A human-readable report of something that happened in the cluster. Retained for an hour.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
 pub struct Event {
-    /// Name: the object's, a dot, and a number in hexadecimal.
+    /// The name is that of the involved object, followed by a dot and a hexadecimal number.
     pub metadata: ObjectMeta,
-    /// What it is about.
+    /// The object that the event is about.
     pub involved_object: ObjectReference,
-    /// A word for programs: `Scheduled`, `BackOff`, …
+    /// A machine-readable reason, such as `Scheduled` or `BackOff`.
     pub reason: Str,
-    /// A sentence for people.
+    /// A human-readable message.
     pub message: Str,
-    /// Good or worrying.
+    /// `Normal` or `Warning`.
     #[serde(rename = "type")]
     pub kind: EventType,
-    /// How often it happened.
+    /// The number of occurrences.
     pub count: i32,
-    /// For the first time.
+    /// The time of the first occurrence.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub first_timestamp: Option<Time>,
-    /// For the last time.
+    /// The time of the most recent occurrence.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub last_timestamp: Option<Time>,
-    /// Who tells it.
+    /// The component that reported the event.
     pub source: EventSource,
 }
 
-/// Who tells an event.
+/// The component that reported an event.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
 pub struct EventSource {
@@ -130,36 +130,37 @@ pub struct EventSource {
     pub host: Str,
 }
 
-/// Good or worrying.
+/// The severity of an event.
 #[derive(
     Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize,
 )]
 pub enum EventType {
-    /// As planned.
+    /// An informational event.
     #[default]
     Normal,
-    /// Worth a look.
+    /// An event that may indicate a problem.
     Warning,
 }
 
-/// Points at an object.
+/// A reference to an object.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
-#[serde(from = "ReferenceJson", into = "ReferenceJson")]
+#[serde(from = "ObjectReferenceJson", into = "ObjectReferenceJson")]
 pub struct ObjectReference {
-    /// Its kind.
+    /// The kind of the referenced object.
     pub kind: Kind,
-    /// Its namespace.
+    /// The namespace of the referenced object.
     pub namespace: Str,
-    /// Its name.
+    /// The name of the referenced object.
     pub name: Str,
-    /// Its identity.
+    /// The UID of the referenced object.
     pub uid: Uid,
 }
 
-/// The JSON form of an [`ObjectReference`]: the kind stands in two fields.
+/// The JSON form of an [`ObjectReference`], with the kind split into two fields.
 #[derive(Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
-struct ReferenceJson {
+#[serde(rename = "ReferenceJson")]
+struct ObjectReferenceJson {
     #[serde(skip_serializing_if = "Str::is_empty")]
     api_version: Str,
     kind: Str,
@@ -170,24 +171,24 @@ struct ReferenceJson {
     uid: Uid,
 }
 
-impl Default for ReferenceJson {
+impl Default for ObjectReferenceJson {
     fn default() -> Self {
         ObjectReference::default().into()
     }
 }
 
-impl From<ReferenceJson> for ObjectReference {
-    fn from(json: ReferenceJson) -> Self {
-        let ReferenceJson { api_version, kind, namespace, name, uid } = json;
+impl From<ObjectReferenceJson> for ObjectReference {
+    fn from(json: ObjectReferenceJson) -> Self {
+        let ObjectReferenceJson { api_version, kind, namespace, name, uid } = json;
         ObjectReference { kind: Kind::in_version(&api_version, &kind), namespace, name, uid }
     }
 }
 
-impl From<ObjectReference> for ReferenceJson {
+impl From<ObjectReference> for ObjectReferenceJson {
     fn from(reference: ObjectReference) -> Self {
         let ObjectReference { kind, namespace, name, uid } = reference;
         let (api_version, kind) = (kind.api_version().into(), kind.name().into());
-        ReferenceJson { api_version, kind, namespace, name, uid }
+        ObjectReferenceJson { api_version, kind, namespace, name, uid }
     }
 }
 
@@ -199,7 +200,7 @@ impl Default for ObjectReference {
 }
 
 impl ObjectReference {
-    /// Points at the object with this metadata.
+    /// Creates a reference to the object with this metadata.
     #[must_use]
     pub fn to(kind: Kind, meta: &ObjectMeta) -> Self {
         ObjectReference {
@@ -210,34 +211,34 @@ impl ObjectReference {
         }
     }
 
-    /// Namespace and name.
+    /// Returns the namespace and name of the referenced object.
     #[must_use]
     pub fn key(&self) -> ObjectKey {
         ObjectKey { namespace: self.namespace.clone(), name: self.name.clone() }
     }
 }
 
-/// Configuration.
+/// Holds configuration data for pods.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
 pub struct ConfigMap {
-    /// Name.
+    /// Standard object metadata.
     pub metadata: ObjectMeta,
     /// Values by key.
     #[serde(skip_serializing_if = "Labels::is_empty")]
     pub data: Labels,
-    /// Values that are no text, by key, in base64.
+    /// Base64-encoded binary values by key.
     #[serde(skip_serializing_if = "Labels::is_empty")]
     pub binary_data: Labels,
 }
 
-/// Configuration that should not be shown; base64 is a spelling, no encryption.
+/// Holds sensitive data. Values are base64-encoded, not encrypted.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
 pub struct Secret {
-    /// Name.
+    /// Standard object metadata.
     pub metadata: ObjectMeta,
-    /// `Opaque` and others.
+    /// The type of the Secret, such as `Opaque`.
     #[serde(rename = "type", skip_serializing_if = "Str::is_empty")]
     pub kind: Str,
     /// Values by key, in base64.
@@ -249,11 +250,11 @@ pub struct Secret {
 }
 
 impl Describe for Namespace {
-    const FACTS: Facts =
+    const FACTS: KindMetadata =
         facts!(Namespace, "namespaces", ["ns"], "v1", CLUSTER, "namespaces", UNCOUNTED, Simulated);
     const COLUMNS: &'static [Column<Self>] = &[
         Column::NAME,
-        Column::new("Status", |it, _| format!("{:?}", it.status.phase)),
+        Column::new("Status", |ns, _| format!("{:?}", ns.status.phase)),
         Column::AGE,
     ];
 
@@ -264,7 +265,7 @@ impl Describe for Namespace {
         }
     }
 
-    /// The finalizers of its spec change through the subresource `finalize` only.
+    /// `spec.finalizers` can only be changed through the `finalize` subresource.
     fn prepare_for_update(&mut self, stored: &Self) {
         self.spec = stored.spec.clone();
     }
@@ -272,13 +273,13 @@ impl Describe for Namespace {
     status_with_conditions!();
 
     fn complete(this: &mut Arc<Self>) {
-        defaulting::namespace(this);
+        defaulting::default_namespace(this);
     }
 
     /// Source: kubernetes/kubernetes:pkg/apis/core/validation/validation.go `ValidateNamespace`.
     fn check(&self, errors: &mut Vec<FieldError>) {
         for finalizer in &self.spec.finalizers {
-            validation::object_meta::check_key(finalizer, "spec.finalizers", errors);
+            validation::object_meta::check_label_key(finalizer, "spec.finalizers", errors);
             validation::object_meta::check_finalizer(
                 finalizer,
                 &|| "spec.finalizers".to_owned(),
@@ -289,7 +290,7 @@ impl Describe for Namespace {
 }
 
 impl Describe for Lease {
-    const FACTS: Facts = facts!(
+    const FACTS: KindMetadata = facts!(
         Lease,
         "leases",
         [],
@@ -301,70 +302,82 @@ impl Describe for Lease {
     );
     const COLUMNS: &'static [Column<Self>] = &[
         Column::NAME,
-        Column::new("Holder", |it, _| it.spec.holder_identity.to_string()),
+        Column::new("Holder", |lease, _| lease.spec.holder_identity.to_string()),
         Column::AGE,
     ];
     const TYPICAL_SIZE: usize = 300;
 
     /// Source: kubernetes/kubernetes:pkg/apis/coordination/validation/validation.go.
     fn check(&self, errors: &mut Vec<FieldError>) {
-        // 0 stands for a duration that nobody has written.
+        // Zero means that the duration is unset.
         if self.spec.lease_duration_seconds < 0 {
             let value = self.spec.lease_duration_seconds.to_string();
-            let why = "must be greater than 0";
-            errors.push(FieldError::invalid("spec.leaseDurationSeconds", value, why));
+            let detail = "must be greater than 0";
+            errors.push(FieldError::invalid("spec.leaseDurationSeconds", value, detail));
         }
-        validation::not_negative(self.spec.lease_transitions, "spec.leaseTransitions", errors);
+        validation::check_non_negative(
+            self.spec.lease_transitions,
+            "spec.leaseTransitions",
+            errors,
+        );
     }
 }
 
 impl Event {
-    /// What newer programs write in fields of their own.
-    fn said(&self, pointer: &str) -> &str {
+    /// Returns a field that newer clients set and this type does not model.
+    fn raw_string(&self, pointer: &str) -> &str {
         self.metadata.rest.at(pointer).and_then(Value::as_str).unwrap_or_default()
     }
 
-    fn moment(&self, pointer: &str) -> Option<Time> {
-        Time::parse(self.said(pointer))
+    fn raw_time(&self, pointer: &str) -> Option<Time> {
+        Time::parse(self.raw_string(pointer))
     }
 
     fn first_seen(&self) -> Option<Time> {
-        self.first_timestamp.or_else(|| self.moment("/eventTime"))
+        self.first_timestamp.or_else(|| self.raw_time("/eventTime"))
     }
 }
 
 impl Describe for Event {
-    const FACTS: Facts =
+    const FACTS: KindMetadata =
         facts!(Event, "events", ["ev"], "v1", NAMESPACED, "events", UNCOUNTED, Simulated);
     const COLUMNS: &'static [Column<Self>] = &[
-        Column::new("Last Seen", |it, now| {
-            let of_series = it.moment("/series/lastObservedTime");
-            printer_columns::since(of_series.or(it.last_timestamp).or(it.first_seen()), now)
+        Column::new("Last Seen", |event, now| {
+            let series = event.raw_time("/series/lastObservedTime");
+            printer_columns::format_age(series.or(event.last_timestamp).or(event.first_seen()), now)
         }),
-        Column::new("Type", |it, _| format!("{:?}", it.kind)),
-        Column::new("Reason", |it, _| it.reason.to_string()),
-        Column::new("Object", |it, _| {
-            let (kind, name) = (it.involved_object.kind, &it.involved_object.name);
+        Column::new("Type", |event, _| format!("{:?}", event.kind)),
+        Column::new("Reason", |event, _| event.reason.to_string()),
+        Column::new("Object", |event, _| {
+            let (kind, name) = (event.involved_object.kind, &event.involved_object.name);
             let kind = kind.name().to_ascii_lowercase();
             if name.is_empty() { kind } else { format!("{kind}/{name}") }
         }),
-        Column::wide("Subobject", |it, _| it.said("/involvedObject/fieldPath").to_owned()),
-        Column::wide("Source", |it, _| {
-            let or = |own: &Str, field| {
-                if own.is_empty() { it.said(field).to_owned() } else { own.to_string() }
+        Column::wide("Subobject", |event, _| {
+            event.raw_string("/involvedObject/fieldPath").to_owned()
+        }),
+        Column::wide("Source", |event, _| {
+            let or = |value: &Str, field| {
+                if value.is_empty() {
+                    event.raw_string(field).to_owned()
+                } else {
+                    value.to_string()
+                }
             };
-            let teller = or(&it.source.component, "/reportingComponent");
-            let place = or(&it.source.host, "/reportingInstance");
-            if place.is_empty() { teller } else { format!("{teller}, {place}") }
+            let component = or(&event.source.component, "/reportingComponent");
+            let host = or(&event.source.host, "/reportingInstance");
+            if host.is_empty() { component } else { format!("{component}, {host}") }
         }),
-        Column::new("Message", |it, _| it.message.trim().to_owned()),
-        Column::wide("First Seen", |it, now| printer_columns::since(it.first_seen(), now)),
-        Column::wide("Count", |it, _| {
-            let of_series = it.metadata.rest.at("/series/count").and_then(Value::as_i64);
-            // An event that happened once need not say so.
-            of_series.unwrap_or(i64::from(it.count.max(1))).to_string()
+        Column::new("Message", |event, _| event.message.trim().to_owned()),
+        Column::wide("First Seen", |event, now| {
+            printer_columns::format_age(event.first_seen(), now)
         }),
-        Column::wide("Name", |it, _| it.metadata.name.to_string()),
+        Column::wide("Count", |event, _| {
+            let series = event.metadata.rest.at("/series/count").and_then(Value::as_i64);
+            // A single occurrence may omit the count.
+            series.unwrap_or(i64::from(event.count.max(1))).to_string()
+        }),
+        Column::wide("Name", |event, _| event.metadata.name.to_string()),
     ];
     const TYPICAL_SIZE: usize = 700;
 
@@ -374,7 +387,7 @@ impl Describe for Event {
 }
 
 impl Describe for ConfigMap {
-    const FACTS: Facts = facts!(
+    const FACTS: KindMetadata = facts!(
         ConfigMap,
         "configmaps",
         ["cm"],
@@ -386,7 +399,7 @@ impl Describe for ConfigMap {
     );
     const COLUMNS: &'static [Column<Self>] = &[
         Column::NAME,
-        Column::new("Data", |it, _| (it.data.len() + it.binary_data.len()).to_string()),
+        Column::new("Data", |map, _| (map.data.len() + map.binary_data.len()).to_string()),
         Column::AGE,
     ];
 
@@ -395,22 +408,22 @@ impl Describe for ConfigMap {
     }
 
     fn check_update(&self, stored: &Self, errors: &mut Vec<FieldError>) {
-        validation::config_data::keeps_config_map(self, stored, errors);
+        validation::config_data::check_config_map_update(self, stored, errors);
     }
 }
 
 impl Describe for Secret {
-    const FACTS: Facts =
+    const FACTS: KindMetadata =
         facts!(Secret, "secrets", [], "v1", NAMESPACED, "secrets", UNCOUNTED, Simulated);
     const COLUMNS: &'static [Column<Self>] = &[
         Column::NAME,
-        Column::new("Type", |it, _| it.kind.to_string()),
-        Column::new("Data", |it, _| it.data.len().to_string()),
+        Column::new("Type", |secret, _| secret.kind.to_string()),
+        Column::new("Data", |secret, _| secret.data.len().to_string()),
         Column::AGE,
     ];
 
     fn complete(this: &mut Arc<Self>) {
-        defaulting::secret(this);
+        defaulting::default_secret(this);
     }
 
     fn check(&self, errors: &mut Vec<FieldError>) {
@@ -418,6 +431,6 @@ impl Describe for Secret {
     }
 
     fn check_update(&self, stored: &Self, errors: &mut Vec<FieldError>) {
-        validation::config_data::keeps_secret(self, stored, errors);
+        validation::config_data::check_secret_update(self, stored, errors);
     }
 }

@@ -6,31 +6,30 @@ use std::sync::Arc;
 
 use serde_json::{Map, Value};
 
-use super::custom_resources::is_defined;
+use super::custom_resources::is_defined_by_crd;
 use super::gateway;
 use super::kind::{CustomKind, Kind};
 use super::meta::ObjectMeta;
 
-/// An object whose fields, but for its metadata, rest in [`ObjectMeta::rest`].
+/// An object whose fields other than metadata are stored as JSON in [`ObjectMeta::rest`].
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Stored {
-    /// Its kind.
+pub struct Unstructured {
+    /// The kind of the object.
     pub kind: Kind,
-    /// Its metadata, and everything else.
+    /// The metadata, which also holds all other fields.
     pub metadata: ObjectMeta,
 }
 
-impl Hash for Stored {
-    /// Finer than equality, for which the version that an object was written in does not matter: the
-    /// digest sees it, too. No map has objects as keys.
+impl Hash for Unstructured {
+    /// Unlike equality, includes the API version so that digests cover it. Objects are never map keys.
     fn hash<H: Hasher>(&self, state: &mut H) {
         (self.kind, self.kind.api_version(), &self.metadata).hash(state);
     }
 }
 
-/// What a CustomResourceDefinition says of the kind that it brings.
+/// The names, scope and versions that a CustomResourceDefinition declares.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Definition<'a> {
+pub struct CrdSummary<'a> {
     group: &'a str,
     version: &'a str,
     name: &'a str,
@@ -39,8 +38,8 @@ pub struct Definition<'a> {
     versions: &'a [Value],
 }
 
-impl Definition<'_> {
-    /// Whether `kind` is the one that it defines.
+impl CrdSummary<'_> {
+    /// Whether this CRD defines `kind`.
     #[must_use]
     pub fn is_of(&self, kind: Kind) -> bool {
         (self.group, self.name) == (kind.group(), kind.name())
@@ -58,16 +57,18 @@ impl Definition<'_> {
         self.served_versions().map(|version| self.kind_in(version)).collect()
     }
 
-    /// Whether the server knows the kind in this version: `example.com/v1`.
+    /// Whether the CRD serves an API version such as `example.com/v1`.
     #[must_use]
     pub fn serves(&self, api_version: &str) -> bool {
-        let asked = api_version.split_once('/').filter(|(group, _)| *group == self.group);
-        asked.is_some_and(|(_, asked)| self.served_versions().any(|version| version == asked))
+        let requested = api_version.split_once('/').filter(|(group, _)| *group == self.group);
+        requested.is_some_and(|(_, requested)| {
+            self.served_versions().any(|version| version == requested)
+        })
     }
 
     fn served_versions(&self) -> impl Iterator<Item = &str> {
-        let served = self.versions.iter().filter(|own| own["served"] == true);
-        served.filter_map(|own| own["name"].as_str())
+        let served = self.versions.iter().filter(|version| version["served"] == true);
+        served.filter_map(|version| version["name"].as_str())
     }
 
     fn kind_in(&self, version: &str) -> Kind {
@@ -76,16 +77,16 @@ impl Definition<'_> {
     }
 }
 
-impl Stored {
-    /// What it defines, if it is a CustomResourceDefinition and says enough.
+impl Unstructured {
+    /// Parses the object as a CRD. Returns `None` for other kinds or if required fields are missing.
     #[must_use]
-    pub fn definition(&self) -> Option<Definition<'_>> {
+    pub fn definition(&self) -> Option<CrdSummary<'_>> {
         let text = |pointer: &str| self.at(pointer).and_then(Value::as_str);
         if self.kind != Kind::CustomResourceDefinition {
             return None;
         }
         let versions = self.at("/spec/versions").and_then(Value::as_array);
-        Some(Definition {
+        Some(CrdSummary {
             group: text("/spec/group")?,
             version: text("/spec/versions/0/name").unwrap_or("v1"),
             name: text("/spec/names/kind")?,
@@ -101,12 +102,12 @@ impl Stored {
         self.metadata.rest.at(pointer)
     }
 
-    /// Fills in what nobody stated: what an IngressClass gives to its controller lies in no namespace.
+    /// Defaults the scope of an IngressClass's parameters to `Cluster`.
     ///
     /// Source: kubernetes/kubernetes:pkg/apis/networking/v1/defaults.go `SetDefaults_IngressClass`.
-    pub(super) fn complete(this: &mut Arc<Self>) {
+    pub(super) fn apply_defaults(this: &mut Arc<Self>) {
         let parameters = this.at("/spec/parameters").filter(|_| this.kind == Kind::IngressClass);
-        if parameters.is_some_and(|own| own.is_object() && own.get("scope").is_none()) {
+        if parameters.is_some_and(|params| params.is_object() && params.get("scope").is_none()) {
             let rest = &mut Arc::make_mut(this).metadata.rest;
             let mut spec = rest.get("spec").cloned().unwrap_or_default();
             spec["parameters"]["scope"] = Value::from("Cluster");
@@ -114,39 +115,41 @@ impl Stored {
         }
     }
 
-    /// A new object has no status but the one that the server gives it. Whether that holds for a custom one
-    /// its definition says, see [`super::custom_resources::has_status`].
+    /// Resets the status of a new object. For custom kinds this depends on the CRD; see
+    /// [`super::custom_resources::has_status_subresource`].
     pub(super) fn prepare_for_create(&mut self) {
-        if is_defined(self.kind) {
+        if is_defined_by_crd(self.kind) {
             return;
         }
         let is_definition = self.kind == Kind::CustomResourceDefinition;
-        let status = is_definition.then(|| established(self)).or_else(|| gateway::first(self.kind));
+        let status = is_definition
+            .then(|| established_status(self))
+            .or_else(|| gateway::initial_status(self.kind));
         self.metadata.rest.set("status", status);
     }
 
-    /// Takes over the status of `from`, and nothing else.
+    /// Copies the status of `from`.
     pub(super) fn take_status(&mut self, from: &Self) {
         self.metadata.rest.set("status", from.metadata.rest.get("status").cloned());
     }
 
-    /// Whether the wanted states are the same: everything but metadata and status.
+    /// Whether all fields other than metadata and status are equal.
     pub(super) fn same_spec(&self, other: &Self) -> bool {
-        let wanted = |it: &Self| -> Map<String, Value> {
-            let fields = it.metadata.rest.fields();
+        let content = |object: &Self| -> Map<String, Value> {
+            let fields = object.metadata.rest.fields();
             let fields = fields.filter(|(name, _)| *name != "metadata" && *name != "status");
             fields.map(|(name, value)| (name.clone(), value.clone())).collect()
         };
-        self.metadata.rest == other.metadata.rest || wanted(self) == wanted(other)
+        self.metadata.rest == other.metadata.rest || content(self) == content(other)
     }
 }
 
-/// The status of a definition whose names are taken: its resources can be made from now on.
+/// Returns the status of a CRD whose names are accepted and whose resources can be created.
 ///
 /// Simplified: upstream's controllers set the conditions some milliseconds later, and refuse names
 /// that another definition has.
 /// Source: kubernetes/apiextensions-apiserver:pkg/controller/{status,establish}.
-fn established(definition: &Stored) -> Value {
+fn established_status(definition: &Unstructured) -> Value {
     let condition = |kind: &str, reason: &str, message: &str| serde_json::json!({"type": kind, "status": "True", "reason": reason, "message": message});
     serde_json::json!({
         "acceptedNames": definition.at("/spec/names"),
@@ -164,7 +167,7 @@ mod tests {
     use serde_json::json;
 
     #[test]
-    fn a_definition_serves_some_of_its_versions() {
+    fn crd_serves_only_versions_marked_as_served() {
         let json = json!({"metadata": {"name": "shops.example.com"}, "spec": {"group": "example.com",
             "names": {"kind": "Shop", "plural": "shops"}, "scope": "Namespaced", "versions": [
                 {"name": "v1", "served": true}, {"name": "v1beta1", "served": true},

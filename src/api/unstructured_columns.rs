@@ -9,199 +9,224 @@ use super::json_deserializer;
 use super::kind::Kind;
 use super::labels::{LabelSelector, Labels};
 use super::meta::Time;
-use super::printer_columns::{self, Column, Heading, UNSET};
-use super::unstructured::Stored;
+use super::printer_columns::{self, Column, ColumnHeading, UNSET};
+use super::unstructured::Unstructured;
 use crate::kernel::Span;
 
-type Columns = &'static [Column<Stored>];
+type ColumnList = &'static [Column<Unstructured>];
 
-/// The annotation of the VolumeAttributesClass that claims without one get.
+/// The annotation that marks the default VolumeAttributesClass.
 /// Source: kubernetes/kubernetes:pkg/apis/storage/util/helpers.go.
 const IS_DEFAULT_ATTRIBUTES: &str = "volumeattributesclass.alpha.kubernetes.io/is-default-class";
 
-const NAME: Column<Stored> = Column::new("Name", |it, _| it.metadata.name.to_string());
-const AGE: Column<Stored> =
-    Column::new("Age", |it, now| printer_columns::since(it.metadata.creation_timestamp, now));
+const NAME: Column<Unstructured> = Column::new("Name", |obj, _| obj.metadata.name.to_string());
+const AGE: Column<Unstructured> = Column::new("Age", |obj, now| {
+    printer_columns::format_age(obj.metadata.creation_timestamp, now)
+});
 
-const PLAIN: Columns = &[NAME, AGE];
-const DATED: Columns = &[
+const NAME_AND_AGE: ColumnList = &[NAME, AGE];
+const NAME_AND_CREATED_AT: ColumnList = &[
     NAME,
-    Column::new("Created At", |it, _| {
-        it.metadata.creation_timestamp.map_or_else(String::new, Time::rfc3339)
+    Column::new("Created At", |obj, _| {
+        obj.metadata.creation_timestamp.map_or_else(String::new, Time::rfc3339)
     }),
 ];
-const POD_TEMPLATE: Columns = &[
+const POD_TEMPLATE: ColumnList = &[
     NAME,
-    Column::new("Containers", |it, _| words(items(it, "/template/spec/containers"), "name")),
-    Column::new("Images", |it, _| words(items(it, "/template/spec/containers"), "image")),
-    Column::new("Pod Labels", |it, _| {
-        let pairs = it.at("/template/metadata/labels").and_then(Value::as_object);
+    Column::new("Containers", |obj, _| {
+        join_field(items_at(obj, "/template/spec/containers"), "name")
+    }),
+    Column::new("Images", |obj, _| join_field(items_at(obj, "/template/spec/containers"), "image")),
+    Column::new("Pod Labels", |obj, _| {
+        let pairs = obj.at("/template/metadata/labels").and_then(Value::as_object);
         let pairs = pairs.into_iter().flatten();
         let labels: Labels =
             pairs.map(|(key, value)| (key.as_str(), value.as_str().unwrap_or_default())).collect();
-        printer_columns::labels(&labels)
+        printer_columns::format_labels(&labels)
     }),
 ];
-const ENDPOINTS: Columns = &[NAME, Column::new("Endpoints", endpoints), AGE];
-const INGRESS: Columns = &[
+const ENDPOINTS: ColumnList = &[NAME, Column::new("Endpoints", format_endpoints), AGE];
+const INGRESS: ColumnList = &[
     NAME,
-    Column::new("Class", |it, _| printer_columns::or_none(text(it, "/spec/ingressClassName"))),
-    Column::new("Hosts", hosts),
-    Column::new("Address", |it, _| printer_columns::balancers(&it.metadata.rest).join(",")),
-    Column::new("Ports", |it, _| {
-        (if items(it, "/spec/tls").is_empty() { "80" } else { "80, 443" }).to_owned()
+    Column::new("Class", |obj, _| {
+        printer_columns::or_none(string_at(obj, "/spec/ingressClassName"))
+    }),
+    Column::new("Hosts", format_hosts),
+    Column::new("Address", |obj, _| {
+        printer_columns::load_balancer_addresses(&obj.metadata.rest).join(",")
+    }),
+    Column::new("Ports", |obj, _| {
+        (if items_at(obj, "/spec/tls").is_empty() { "80" } else { "80, 443" }).to_owned()
     }),
     AGE,
 ];
-const INGRESS_CLASS: Columns = &[
+const INGRESS_CLASS: ColumnList = &[
     NAME,
-    Column::new("Controller", |it, _| text(it, "/spec/controller").to_owned()),
-    Column::new("Parameters", |it, _| {
-        let Some(own) = it.at("/spec/parameters").filter(|own| own.is_object()) else {
+    Column::new("Controller", |obj, _| string_at(obj, "/spec/controller").to_owned()),
+    Column::new("Parameters", |obj, _| {
+        let Some(params) = obj.at("/spec/parameters").filter(|params| params.is_object()) else {
             return printer_columns::or_none("");
         };
-        format!("{}/{}", with_group(word(own, "kind"), word(own, "apiGroup")), word(own, "name"))
-    }),
-    AGE,
-];
-const NETWORK_POLICY: Columns =
-    &[NAME, Column::new("Pod-Selector", |it, _| selector(it.at("/spec/podSelector"))), AGE];
-const ROLE_BINDING: Columns = &[
-    NAME,
-    Column::new("Role", |it, _| {
-        format!("{}/{}", text(it, "/roleRef/kind"), text(it, "/roleRef/name"))
-    }),
-    AGE,
-    Column::wide("Users", |it, _| subjects(it, "User")),
-    Column::wide("Groups", |it, _| subjects(it, "Group")),
-    Column::wide("ServiceAccounts", |it, _| subjects(it, "ServiceAccount")),
-];
-const CERTIFICATE_SIGNING_REQUEST: Columns = &[
-    NAME,
-    AGE,
-    Column::new("SignerName", |it, _| printer_columns::or_none(text(it, "/spec/signerName"))),
-    Column::new("Requestor", |it, _| text(it, "/spec/username").to_owned()),
-    Column::new("RequestedDuration", |it, _| {
-        let seconds = it.at("/spec/expirationSeconds").and_then(Value::as_u64);
-        seconds.map_or_else(
-            || printer_columns::or_none(""),
-            |own| printer_columns::human(Span::secs(own)),
+        format!(
+            "{}/{}",
+            with_group(str_field(params, "kind"), str_field(params, "apiGroup")),
+            str_field(params, "name")
         )
     }),
-    Column::new("Condition", request_state),
-];
-const CLUSTER_TRUST_BUNDLE: Columns = &[
-    NAME,
-    Column::new("SignerName", |it, _| printer_columns::or_none(text(it, "/spec/signerName"))),
-];
-const RUNTIME_CLASS: Columns =
-    &[NAME, Column::new("Handler", |it, _| text(it, "/handler").to_owned()), AGE];
-const VOLUME_ATTRIBUTES_CLASS: Columns = &[
-    Column::new("Name", |it, _| {
-        let is_default = it.metadata.annotations.get(IS_DEFAULT_ATTRIBUTES);
-        let word = if is_default.is_some_and(|own| own == "true") { " (default)" } else { "" };
-        format!("{}{word}", it.metadata.name)
-    }),
-    Column::new("DriverName", |it, _| text(it, "/driverName").to_owned()),
     AGE,
 ];
-const CSI_DRIVER: Columns = &[
+const NETWORK_POLICY: ColumnList = &[
     NAME,
-    Column::new("AttachRequired", |it, _| flag(it, "/spec/attachRequired", true)),
-    Column::new("PodInfoOnMount", |it, _| flag(it, "/spec/podInfoOnMount", false)),
-    Column::new("StorageCapacity", |it, _| flag(it, "/spec/storageCapacity", false)),
-    Column::new("TokenRequests", |it, _| match it.at("/spec/tokenRequests") {
-        Some(Value::Array(own)) => words(own, "audience"),
+    Column::new("Pod-Selector", |obj, _| format_selector(obj.at("/spec/podSelector"))),
+    AGE,
+];
+const ROLE_BINDING: ColumnList = &[
+    NAME,
+    Column::new("Role", |obj, _| {
+        format!("{}/{}", string_at(obj, "/roleRef/kind"), string_at(obj, "/roleRef/name"))
+    }),
+    AGE,
+    Column::wide("Users", |obj, _| format_subjects(obj, "User")),
+    Column::wide("Groups", |obj, _| format_subjects(obj, "Group")),
+    Column::wide("ServiceAccounts", |obj, _| format_subjects(obj, "ServiceAccount")),
+];
+const CERTIFICATE_SIGNING_REQUEST: ColumnList = &[
+    NAME,
+    AGE,
+    Column::new("SignerName", |obj, _| {
+        printer_columns::or_none(string_at(obj, "/spec/signerName"))
+    }),
+    Column::new("Requestor", |obj, _| string_at(obj, "/spec/username").to_owned()),
+    Column::new("RequestedDuration", |obj, _| {
+        let seconds = obj.at("/spec/expirationSeconds").and_then(Value::as_u64);
+        seconds.map_or_else(
+            || printer_columns::or_none(""),
+            |secs| printer_columns::human_duration(Span::secs(secs)),
+        )
+    }),
+    Column::new("Condition", format_csr_condition),
+];
+const CLUSTER_TRUST_BUNDLE: ColumnList = &[
+    NAME,
+    Column::new("SignerName", |obj, _| {
+        printer_columns::or_none(string_at(obj, "/spec/signerName"))
+    }),
+];
+const RUNTIME_CLASS: ColumnList =
+    &[NAME, Column::new("Handler", |obj, _| string_at(obj, "/handler").to_owned()), AGE];
+const VOLUME_ATTRIBUTES_CLASS: ColumnList = &[
+    Column::new("Name", |obj, _| {
+        let is_default = obj.metadata.annotations.get(IS_DEFAULT_ATTRIBUTES);
+        let suffix =
+            if is_default.is_some_and(|value| value == "true") { " (default)" } else { "" };
+        format!("{}{suffix}", obj.metadata.name)
+    }),
+    Column::new("DriverName", |obj, _| string_at(obj, "/driverName").to_owned()),
+    AGE,
+];
+const CSI_DRIVER: ColumnList = &[
+    NAME,
+    Column::new("AttachRequired", |obj, _| format_bool(obj, "/spec/attachRequired", true)),
+    Column::new("PodInfoOnMount", |obj, _| format_bool(obj, "/spec/podInfoOnMount", false)),
+    Column::new("StorageCapacity", |obj, _| format_bool(obj, "/spec/storageCapacity", false)),
+    Column::new("TokenRequests", |obj, _| match obj.at("/spec/tokenRequests") {
+        Some(Value::Array(requests)) => join_field(requests, "audience"),
         Some(_) | None => UNSET.to_owned(),
     }),
-    Column::new("RequiresRepublish", |it, _| flag(it, "/spec/requiresRepublish", false)),
-    Column::new("Modes", |it, _| {
-        let modes = items(it, "/spec/volumeLifecycleModes").iter().filter_map(Value::as_str);
+    Column::new("RequiresRepublish", |obj, _| format_bool(obj, "/spec/requiresRepublish", false)),
+    Column::new("Modes", |obj, _| {
+        let modes = items_at(obj, "/spec/volumeLifecycleModes").iter().filter_map(Value::as_str);
         printer_columns::or_none(&modes.collect::<Vec<_>>().join(","))
     }),
     AGE,
 ];
-const CSI_STORAGE_CAPACITY: Columns = &[
+const CSI_STORAGE_CAPACITY: ColumnList = &[
     NAME,
-    Column::new("StorageClassName", |it, _| text(it, "/storageClassName").to_owned()),
-    Column::new("Capacity", |it, _| printer_columns::or_unset(text(it, "/capacity"))),
+    Column::new("StorageClassName", |obj, _| string_at(obj, "/storageClassName").to_owned()),
+    Column::new("Capacity", |obj, _| printer_columns::or_unset(string_at(obj, "/capacity"))),
 ];
-const SERVICE_CIDR: Columns = &[
+const SERVICE_CIDR: ColumnList = &[
     NAME,
-    Column::new("CIDRs", |it, _| {
-        let ranges = items(it, "/spec/cidrs").iter().filter_map(Value::as_str);
+    Column::new("CIDRs", |obj, _| {
+        let ranges = items_at(obj, "/spec/cidrs").iter().filter_map(Value::as_str);
         ranges.collect::<Vec<_>>().join(",")
     }),
     AGE,
 ];
-const IP_ADDRESS: Columns = &[NAME, Column::new("ParentRef", parent), AGE];
-const WEBHOOKS: Columns =
-    &[NAME, Column::new("Webhooks", |it, _| items(it, "/webhooks").len().to_string()), AGE];
-const VALIDATING_POLICY: Columns = &[
+const IP_ADDRESS: ColumnList = &[NAME, Column::new("ParentRef", format_parent_ref), AGE];
+const WEBHOOKS: ColumnList =
+    &[NAME, Column::new("Webhooks", |obj, _| items_at(obj, "/webhooks").len().to_string()), AGE];
+const VALIDATING_POLICY: ColumnList = &[
     NAME,
-    Column::new("Validations", |it, _| items(it, "/spec/validations").len().to_string()),
-    Column::new("ParamKind", param_kind),
+    Column::new("Validations", |obj, _| items_at(obj, "/spec/validations").len().to_string()),
+    Column::new("ParamKind", format_param_kind),
     AGE,
 ];
-const MUTATING_POLICY: Columns = &[
+const MUTATING_POLICY: ColumnList = &[
     NAME,
-    Column::new("Mutations", |it, _| items(it, "/spec/mutations").len().to_string()),
-    Column::new("ParamKind", param_kind),
+    Column::new("Mutations", |obj, _| items_at(obj, "/spec/mutations").len().to_string()),
+    Column::new("ParamKind", format_param_kind),
     AGE,
 ];
-const POLICY_BINDING: Columns = &[
+const POLICY_BINDING: ColumnList = &[
     NAME,
-    Column::new("PolicyName", |it, _| text(it, "/spec/policyName").to_owned()),
-    Column::new("ParamRef", param_ref),
+    Column::new("PolicyName", |obj, _| string_at(obj, "/spec/policyName").to_owned()),
+    Column::new("ParamRef", format_param_ref),
     AGE,
 ];
-const FLOW_SCHEMA: Columns = &[
+const FLOW_SCHEMA: ColumnList = &[
     NAME,
-    Column::new("PriorityLevel", |it, _| text(it, "/spec/priorityLevelConfiguration/name").into()),
-    Column::new("MatchingPrecedence", |it, _| {
-        let own = it.at("/spec/matchingPrecedence").and_then(Value::as_i64);
-        own.unwrap_or_default().to_string()
+    Column::new("PriorityLevel", |obj, _| {
+        string_at(obj, "/spec/priorityLevelConfiguration/name").into()
     }),
-    Column::new("DistinguisherMethod", |it, _| {
-        printer_columns::or_none(text(it, "/spec/distinguisherMethod/type"))
+    Column::new("MatchingPrecedence", |obj, _| {
+        let value = obj.at("/spec/matchingPrecedence").and_then(Value::as_i64);
+        value.unwrap_or_default().to_string()
+    }),
+    Column::new("DistinguisherMethod", |obj, _| {
+        printer_columns::or_none(string_at(obj, "/spec/distinguisherMethod/type"))
     }),
     AGE,
-    Column::new("MissingPL", |it, _| {
-        let dangling = condition(it, "Dangling").map(|own| word(own, "status"));
+    Column::new("MissingPL", |obj, _| {
+        let dangling = find_condition(obj, "Dangling").map(|entry| str_field(entry, "status"));
         dangling.unwrap_or("?").to_owned()
     }),
 ];
-const PRIORITY_LEVEL: Columns = &[
+const PRIORITY_LEVEL: ColumnList = &[
     NAME,
-    Column::new("Type", |it, _| text(it, "/spec/type").to_owned()),
-    Column::new("NominalConcurrencyShares", |it, _| {
-        number(it, "/spec/limited/nominalConcurrencyShares")
+    Column::new("Type", |obj, _| string_at(obj, "/spec/type").to_owned()),
+    Column::new("NominalConcurrencyShares", |obj, _| {
+        format_number(obj, "/spec/limited/nominalConcurrencyShares")
     }),
-    Column::new("Queues", |it, _| number(it, "/spec/limited/limitResponse/queuing/queues")),
-    Column::new("HandSize", |it, _| number(it, "/spec/limited/limitResponse/queuing/handSize")),
-    Column::new("QueueLengthLimit", |it, _| {
-        number(it, "/spec/limited/limitResponse/queuing/queueLengthLimit")
+    Column::new("Queues", |obj, _| {
+        format_number(obj, "/spec/limited/limitResponse/queuing/queues")
+    }),
+    Column::new("HandSize", |obj, _| {
+        format_number(obj, "/spec/limited/limitResponse/queuing/handSize")
+    }),
+    Column::new("QueueLengthLimit", |obj, _| {
+        format_number(obj, "/spec/limited/limitResponse/queuing/queueLengthLimit")
     }),
     AGE,
 ];
-const RESOURCE_CLAIM: Columns = &[NAME, Column::new("State", claim_state), AGE];
-const RESOURCE_SLICE: Columns = &[
+const RESOURCE_CLAIM: ColumnList = &[NAME, Column::new("State", format_claim_state), AGE];
+const RESOURCE_SLICE: ColumnList = &[
     NAME,
-    Column::new("Node", |it, _| text(it, "/spec/nodeName").to_owned()),
-    Column::new("Driver", |it, _| text(it, "/spec/driver").to_owned()),
-    Column::new("Pool", |it, _| text(it, "/spec/pool/name").to_owned()),
+    Column::new("Node", |obj, _| string_at(obj, "/spec/nodeName").to_owned()),
+    Column::new("Driver", |obj, _| string_at(obj, "/spec/driver").to_owned()),
+    Column::new("Pool", |obj, _| string_at(obj, "/spec/pool/name").to_owned()),
     AGE,
 ];
 
 #[expect(clippy::wildcard_enum_match_arm, reason = "all others are listed by name and age")]
-fn of(kind: Kind) -> Columns {
+fn columns_for(kind: Kind) -> ColumnList {
     match kind {
         Kind::PodTemplate => POD_TEMPLATE,
         Kind::Endpoints => ENDPOINTS,
         Kind::Ingress => INGRESS,
         Kind::IngressClass => INGRESS_CLASS,
         Kind::NetworkPolicy => NETWORK_POLICY,
-        Kind::Role | Kind::ClusterRole | Kind::CustomResourceDefinition => DATED,
+        Kind::Role | Kind::ClusterRole | Kind::CustomResourceDefinition => NAME_AND_CREATED_AT,
         Kind::RoleBinding | Kind::ClusterRoleBinding => ROLE_BINDING,
         Kind::CertificateSigningRequest => CERTIFICATE_SIGNING_REQUEST,
         Kind::ClusterTrustBundle => CLUSTER_TRUST_BUNDLE,
@@ -221,120 +246,122 @@ fn of(kind: Kind) -> Columns {
         Kind::PriorityLevelConfiguration => PRIORITY_LEVEL,
         Kind::ResourceClaim => RESOURCE_CLAIM,
         Kind::ResourceSlice => RESOURCE_SLICE,
-        _ => PLAIN,
+        _ => NAME_AND_AGE,
     }
 }
 
-/// The headings of a kind.
-pub(super) fn headings(kind: Kind) -> Vec<Heading> {
-    of(kind).iter().map(Column::heading).collect()
+pub(super) fn headings(kind: Kind) -> Vec<ColumnHeading> {
+    columns_for(kind).iter().map(Column::heading).collect()
 }
 
-/// An object's row.
-pub(super) fn cells(object: &Stored, now: Time) -> Vec<String> {
-    of(object.kind).iter().map(|column| (column.cell)(object, now)).collect()
+/// Returns an object's table row.
+pub(super) fn cells(object: &Unstructured, now: Time) -> Vec<String> {
+    columns_for(object.kind).iter().map(|column| (column.cell)(object, now)).collect()
 }
 
-fn text<'a>(it: &'a Stored, pointer: &str) -> &'a str {
-    it.at(pointer).and_then(Value::as_str).unwrap_or_default()
+fn string_at<'a>(obj: &'a Unstructured, pointer: &str) -> &'a str {
+    obj.at(pointer).and_then(Value::as_str).unwrap_or_default()
 }
 
-fn word<'a>(value: &'a Value, field: &str) -> &'a str {
+fn str_field<'a>(value: &'a Value, field: &str) -> &'a str {
     value.get(field).and_then(Value::as_str).unwrap_or_default()
 }
 
-fn items<'a>(it: &'a Stored, pointer: &str) -> &'a [Value] {
-    it.at(pointer).and_then(Value::as_array).map_or(&[], Vec::as_slice)
+fn items_at<'a>(obj: &'a Unstructured, pointer: &str) -> &'a [Value] {
+    obj.at(pointer).and_then(Value::as_array).map_or(&[], Vec::as_slice)
 }
 
-fn words(items: &[Value], field: &str) -> String {
-    items.iter().map(|item| word(item, field)).collect::<Vec<_>>().join(",")
+fn join_field(items: &[Value], field: &str) -> String {
+    items.iter().map(|item| str_field(item, field)).collect::<Vec<_>>().join(",")
 }
 
-fn flag(it: &Stored, pointer: &str, otherwise: bool) -> String {
-    it.at(pointer).and_then(Value::as_bool).unwrap_or(otherwise).to_string()
+fn format_bool(obj: &Unstructured, pointer: &str, default: bool) -> String {
+    obj.at(pointer).and_then(Value::as_bool).unwrap_or(default).to_string()
 }
 
-fn number(it: &Stored, pointer: &str) -> String {
-    let own = it.at(pointer).and_then(Value::as_i64);
-    own.map_or_else(|| printer_columns::or_none(""), |own| own.to_string())
+fn format_number(obj: &Unstructured, pointer: &str) -> String {
+    let value = obj.at(pointer).and_then(Value::as_i64);
+    value.map_or_else(|| printer_columns::or_none(""), |value| value.to_string())
 }
 
-fn condition<'a>(it: &'a Stored, kind: &str) -> Option<&'a Value> {
-    items(it, "/status/conditions").iter().find(|own| word(own, "type") == kind)
+fn find_condition<'a>(obj: &'a Unstructured, kind: &str) -> Option<&'a Value> {
+    items_at(obj, "/status/conditions").iter().find(|entry| str_field(entry, "type") == kind)
 }
 
-fn selector(json: Option<&Value>) -> String {
-    let read = json.and_then(|own| json_deserializer::read::<LabelSelector>(own).ok());
-    printer_columns::selector(&read.unwrap_or_default())
+fn format_selector(json: Option<&Value>) -> String {
+    let parsed = json.and_then(|value| json_deserializer::read::<LabelSelector>(value).ok());
+    printer_columns::selector(&parsed.unwrap_or_default())
 }
 
-/// `jobs.batch`; the core group has no name.
+/// Appends the API group, as in `jobs.batch`, unless it is the core group.
 fn with_group(name: &str, group: &str) -> String {
     if group.is_empty() { name.to_owned() } else { format!("{name}.{group}") }
 }
 
-/// `10.0.0.1:80,10.0.0.2:80 + 3 more...`
-fn endpoints(it: &Stored, _: Time) -> String {
-    let subsets = items(it, "/subsets");
-    let mut all = Vec::new();
+/// For example `10.0.0.1:80,10.0.0.2:80 + 3 more...`.
+fn format_endpoints(obj: &Unstructured, _: Time) -> String {
+    let subsets = items_at(obj, "/subsets");
+    let mut entries = Vec::new();
     for subset in subsets {
         let list = |field: &str| subset.get(field).and_then(Value::as_array).into_iter().flatten();
-        let addresses = || list("addresses").map(|own| word(own, "ip"));
+        let addresses = || list("addresses").map(|address| str_field(address, "ip"));
         let ports: Vec<i64> =
-            list("ports").map(|own| own["port"].as_i64().unwrap_or_default()).collect();
+            list("ports").map(|port| port["port"].as_i64().unwrap_or_default()).collect();
         // A headless Service can have no ports.
         if ports.is_empty() {
-            all.extend(addresses().map(str::to_owned));
+            entries.extend(addresses().map(str::to_owned));
         }
         for port in ports {
-            all.extend(addresses().map(|ip| match ip.contains(':') {
+            entries.extend(addresses().map(|ip| match ip.contains(':') {
                 true => format!("[{ip}]:{port}"),
                 false => format!("{ip}:{port}"),
             }));
         }
     }
-    match (subsets.is_empty(), all.is_empty()) {
+    match (subsets.is_empty(), entries.is_empty()) {
         (true, _) => printer_columns::or_none(""),
         (false, true) => String::new(),
-        (false, false) => printer_columns::some(all.into_iter()),
+        (false, false) => printer_columns::format_first_three(entries.into_iter()),
     }
 }
 
-/// The first three hosts of its rules; `*` when it takes any.
-fn hosts(it: &Stored, _: Time) -> String {
-    const SHOWN: usize = 3;
-    let rules = items(it, "/spec/rules");
-    let mut shown = Vec::new();
+/// Lists the first three hosts of an Ingress, or `*` if no rule has a host.
+fn format_hosts(obj: &Unstructured, _: Time) -> String {
+    const MAX_SHOWN: usize = 3;
+    let rules = items_at(obj, "/spec/rules");
+    let mut names = Vec::new();
     let mut has_more = false;
-    for host in rules.iter().map(|rule| word(rule, "host")) {
-        has_more |= shown.len() == SHOWN;
+    for host in rules.iter().map(|rule| str_field(rule, "host")) {
+        has_more |= names.len() == MAX_SHOWN;
         if !has_more && !host.is_empty() {
-            shown.push(host);
+            names.push(host);
         }
     }
-    match shown.is_empty() {
+    match names.is_empty() {
         true => "*".to_owned(),
-        false if has_more => format!("{} + {} more...", shown.join(","), rules.len() - SHOWN),
-        false => shown.join(","),
+        false if has_more => format!("{} + {} more...", names.join(","), rules.len() - MAX_SHOWN),
+        false => names.join(","),
     }
 }
 
-/// Those that a binding names, of one kind; a service account with its namespace.
+/// Lists a binding's subjects of one kind. Service accounts include their namespace.
 ///
 /// Source: kubernetes/kubernetes:pkg/apis/rbac/helpers.go `SubjectsStrings`.
-fn subjects(it: &Stored, kind: &str) -> String {
-    let of_kind = items(it, "/subjects").iter().filter(|own| word(own, "kind") == kind);
-    let name = |own: &Value| match kind {
-        "ServiceAccount" => format!("{}/{}", word(own, "namespace"), word(own, "name")),
-        _ => word(own, "name").to_owned(),
+fn format_subjects(obj: &Unstructured, kind: &str) -> String {
+    let matching =
+        items_at(obj, "/subjects").iter().filter(|subject| str_field(subject, "kind") == kind);
+    let name = |subject: &Value| match kind {
+        "ServiceAccount" => {
+            format!("{}/{}", str_field(subject, "namespace"), str_field(subject, "name"))
+        }
+        _ => str_field(subject, "name").to_owned(),
     };
-    of_kind.map(name).collect::<Vec<_>>().join(", ")
+    matching.map(name).collect::<Vec<_>>().join(", ")
 }
 
-/// `Approved,Issued`
-fn request_state(it: &Stored, _: Time) -> String {
-    let has = |kind: &str| condition(it, kind).is_some();
+/// For example `Approved,Issued`.
+fn format_csr_condition(obj: &Unstructured, _: Time) -> String {
+    let has = |kind: &str| find_condition(obj, kind).is_some();
     let mut state = match () {
         () if has("Denied") => "Denied",
         () if has("Approved") => "Approved",
@@ -344,50 +371,54 @@ fn request_state(it: &Stored, _: Time) -> String {
     if has("Failed") {
         state.push_str(",Failed");
     }
-    if !text(it, "/status/certificate").is_empty() {
+    if !string_at(obj, "/status/certificate").is_empty() {
         state.push_str(",Issued");
     }
     state
 }
 
-/// Whose address it is: `services/default/web`.
-fn parent(it: &Stored, _: Time) -> String {
-    let Some(own) = it.at("/spec/parentRef").filter(|own| own.is_object()) else {
+/// For example `services/default/web`.
+fn format_parent_ref(obj: &Unstructured, _: Time) -> String {
+    let Some(parent) = obj.at("/spec/parentRef").filter(|parent| parent.is_object()) else {
         return printer_columns::or_none("");
     };
-    let resource = with_group(word(own, "resource"), word(own, "group")).to_ascii_lowercase();
-    let parts = [resource.as_str(), word(own, "namespace"), word(own, "name")];
+    let resource =
+        with_group(str_field(parent, "resource"), str_field(parent, "group")).to_ascii_lowercase();
+    let parts = [resource.as_str(), str_field(parent, "namespace"), str_field(parent, "name")];
     parts.into_iter().filter(|part| !part.is_empty()).collect::<Vec<_>>().join("/")
 }
 
-fn param_kind(it: &Stored, _: Time) -> String {
-    match it.at("/spec/paramKind").filter(|own| own.is_object()) {
-        Some(own) => format!("{}/{}", word(own, "apiVersion"), word(own, "kind")),
+fn format_param_kind(obj: &Unstructured, _: Time) -> String {
+    match obj.at("/spec/paramKind").filter(|params| params.is_object()) {
+        Some(params) => {
+            format!("{}/{}", str_field(params, "apiVersion"), str_field(params, "kind"))
+        }
         None => UNSET.to_owned(),
     }
 }
 
-/// Whether a parameter lies in a namespace cannot be seen from here: `*/limits`.
-fn param_ref(it: &Stored, _: Time) -> String {
-    let (namespace, name) = (text(it, "/spec/paramRef/namespace"), text(it, "/spec/paramRef/name"));
+/// Prints `*/NAME` if no namespace is set, since the parameter's scope is unknown here.
+fn format_param_ref(obj: &Unstructured, _: Time) -> String {
+    let (namespace, name) =
+        (string_at(obj, "/spec/paramRef/namespace"), string_at(obj, "/spec/paramRef/name"));
     if !name.is_empty() {
         return format!("{}/{name}", if namespace.is_empty() { "*" } else { namespace });
     }
-    let chosen = it.at("/spec/paramRef/selector").filter(|own| own.is_object());
-    chosen.map_or_else(|| UNSET.to_owned(), |own| selector(Some(own)))
+    let json = obj.at("/spec/paramRef/selector").filter(|value| value.is_object());
+    json.map_or_else(|| UNSET.to_owned(), |value| format_selector(Some(value)))
 }
 
-/// `allocated,reserved`
-fn claim_state(it: &Stored, _: Time) -> String {
-    let is_leaving = it.metadata.is_terminating();
-    let is_allocated = it.at("/status/allocation").is_some_and(Value::is_object);
-    let is_reserved = is_allocated && !items(it, "/status/reservedFor").is_empty();
+/// For example `allocated,reserved`.
+fn format_claim_state(obj: &Unstructured, _: Time) -> String {
+    let is_deleted = obj.metadata.is_terminating();
+    let is_allocated = obj.at("/status/allocation").is_some_and(Value::is_object);
+    let is_reserved = is_allocated && !items_at(obj, "/status/reservedFor").is_empty();
     let states = [
-        (is_leaving, "deleted"),
-        (!is_allocated && !is_leaving, "pending"),
+        (is_deleted, "deleted"),
+        (!is_allocated && !is_deleted, "pending"),
         (is_allocated, "allocated"),
         (is_reserved, "reserved"),
     ];
-    let words = states.iter().filter(|(holds, _)| *holds).map(|(_, word)| *word);
-    words.collect::<Vec<_>>().join(",")
+    let names = states.iter().filter(|(applies, _)| *applies).map(|(_, name)| *name);
+    names.collect::<Vec<_>>().join(",")
 }

@@ -1,6 +1,6 @@
 //! Well-known reasons, condition types, taints and labels that several components share.
 //!
-//! A word that only one component uses stands in that component's file.
+//! A constant that only one component uses is defined in that component.
 
 use super::meta::Str;
 
@@ -11,33 +11,33 @@ macro_rules! words {
 }
 
 words! {
-    /// Pod and node condition: usable.
+    /// Pod and node condition: the pod can serve requests, or the node can accept pods.
     READY = "Ready";
     /// Pod condition: all containers are ready.
     CONTAINERS_READY = "ContainersReady";
-    /// Pod condition: all init containers have ended well.
+    /// Pod condition: all init containers have completed successfully.
     INITIALIZED = "Initialized";
-    /// Pod condition: it has a node.
+    /// Pod condition: the pod is bound to a node.
     POD_SCHEDULED = "PodScheduled";
-    /// Pod condition: its sandbox and network stand.
+    /// Pod condition: the sandbox is created and networking is configured.
     POD_READY_TO_START_CONTAINERS = "PodReadyToStartContainers";
-    /// Pod condition: somebody is ending it.
+    /// Pod condition: the pod is being terminated because of a disruption.
     DISRUPTION_TARGET = "DisruptionTarget";
-    /// Pod condition: its resources shall change, and cannot now.
+    /// Pod condition: a requested resize cannot be granted now.
     POD_RESIZE_PENDING = "PodResizePending";
-    /// Pod condition: its resources are being changed.
+    /// Pod condition: a resize is being applied.
     POD_RESIZE_IN_PROGRESS = "PodResizeInProgress";
-    /// Node condition: memory is short.
+    /// Node condition: memory is low.
     MEMORY_PRESSURE = "MemoryPressure";
-    /// Node condition: disk is short.
+    /// Node condition: disk space is low.
     DISK_PRESSURE = "DiskPressure";
-    /// Node condition: process numbers are short.
+    /// Node condition: the node is running out of process IDs.
     PID_PRESSURE = "PIDPressure";
     /// Deployment condition: enough pods are available.
     AVAILABLE = "Available";
-    /// Deployment condition: a rollout moves on (or has ended).
+    /// Deployment condition: a rollout is progressing or complete.
     PROGRESSING = "Progressing";
-    /// ReplicaSet and Deployment condition: pods cannot be made.
+    /// ReplicaSet and Deployment condition: pods cannot be created.
     REPLICA_FAILURE = "ReplicaFailure";
 
     /// Taint: the node's Ready condition is False.
@@ -46,13 +46,13 @@ words! {
     TAINT_UNREACHABLE = "node.kubernetes.io/unreachable";
     /// Taint: the node is cordoned.
     TAINT_UNSCHEDULABLE = "node.kubernetes.io/unschedulable";
-    /// Taint: memory is short.
+    /// Taint: the node has memory pressure.
     TAINT_MEMORY_PRESSURE = "node.kubernetes.io/memory-pressure";
-    /// Taint: disk is short.
+    /// Taint: the node has disk pressure.
     TAINT_DISK_PRESSURE = "node.kubernetes.io/disk-pressure";
-    /// Taint: process numbers are short.
+    /// Taint: the node has PID pressure.
     TAINT_PID_PRESSURE = "node.kubernetes.io/pid-pressure";
-    /// Taint: do not treat the node as if it could come back.
+    /// Taint: the node is shut down and not expected to return.
     TAINT_OUT_OF_SERVICE = "node.kubernetes.io/out-of-service";
     /// Taint: only the control plane runs here.
     TAINT_CONTROL_PLANE = "node-role.kubernetes.io/control-plane";
@@ -67,27 +67,27 @@ words! {
     LABEL_POD_TEMPLATE_HASH = "pod-template-hash";
     /// Annotation: the revision of a rollout.
     ANNOTATION_REVISION = "deployment.kubernetes.io/revision";
-    /// The finalizer of a claim: it does not go while a pod uses it.
+    /// The finalizer that blocks the deletion of a PVC while a pod uses it.
     /// Source: kubernetes/kubernetes:pkg/volume/util/finalizer.go `PVCProtectionFinalizer`.
     FINALIZER_PVC_PROTECTION = "kubernetes.io/pvc-protection";
-    /// The finalizer of a volume: it does not go while a claim has it.
+    /// The finalizer that blocks the deletion of a PV while it is bound to a claim.
     /// Source: the same file, `PVProtectionFinalizer`.
     FINALIZER_PV_PROTECTION = "kubernetes.io/pv-protection";
 
-    /// Annotation: what `kubectl apply` applied last, as JSON.
+    /// Annotation: the configuration of the last `kubectl apply`, as JSON.
     /// Source: kubernetes/api:core/v1/annotation_key_constants.go, `LastAppliedConfigAnnotation`.
     ANNOTATION_LAST_APPLIED = "kubectl.kubernetes.io/last-applied-configuration";
 
-    /// Namespace for whatever names none.
+    /// Namespace for objects that do not specify one.
     NS_DEFAULT = "default";
-    /// Namespace of the system's own objects.
+    /// Namespace for objects that Kubernetes creates.
     NS_KUBE_SYSTEM = "kube-system";
-    /// Namespace everybody may read.
+    /// Namespace that all clients may read.
     NS_KUBE_PUBLIC = "kube-public";
     /// Namespace of the nodes' leases.
     NS_KUBE_NODE_LEASE = "kube-node-lease";
 
-    /// Resource: processor time.
+    /// Resource: CPU.
     CPU = "cpu";
     /// Resource: memory.
     MEMORY = "memory";

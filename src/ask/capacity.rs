@@ -4,7 +4,7 @@
 use std::sync::Arc;
 
 use crate::api::node_selector::RequiredNodeAffinity;
-use crate::api::toleration::tolerated;
+use crate::api::toleration::is_tolerated;
 use crate::api::well_known_constants::PODS;
 use crate::api::{Kind, Node, Pod, PodSpec, Str, Taint, TaintEffect};
 use crate::kernel::OrderedMap;
@@ -82,7 +82,7 @@ pub(super) fn suits(node: &Node, spec: &PodSpec) -> bool {
             .taints
             .iter()
             .filter(repels)
-            .all(|own| tolerated(own, &spec.tolerations, false))
+            .all(|own| is_tolerated(own, &spec.tolerations, false))
 }
 
 /// How many more such pods the open nodes have room for.

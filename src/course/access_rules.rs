@@ -6,7 +6,7 @@
 use serde::Deserialize;
 use serde_json::{Value, json};
 
-use crate::api::rbac::{Caller, Policy, PolicyRule, Target, uncovered};
+use crate::api::rbac::{PolicyRule, RbacPolicy, RbacUser, RequestTarget, uncovered_rules};
 use crate::api::{Kind, Object, Str};
 use crate::kernel::OrderedSet;
 use crate::lab::{policy_of, rule_target};
@@ -62,8 +62,8 @@ impl Grant {
         let rule = |written: &String| {
             let mut rule = PolicyRule { verbs: words(&self.verbs), ..PolicyRule::default() };
             match rule_target(written) {
-                Target::Url(url) => rule.non_resource_urls = vec![url.into()],
-                Target::Resource { group, resource, subresource, .. } => {
+                RequestTarget::Url(url) => rule.non_resource_urls = vec![url.into()],
+                RequestTarget::Resource { group, resource, subresource, .. } => {
                     let resource = format!("{resource}/{subresource}");
                     rule.resources = vec![resource.trim_end_matches('/').into()];
                     (rule.api_groups, rule.resource_names) =
@@ -77,7 +77,7 @@ impl Grant {
                 "apiVersion": "rbac.authorization.k8s.io/v1", "kind": "ClusterRoleBinding",
                 "metadata": {"name": role}, "roleRef": {"kind": "ClusterRole", "name": role},
             });
-            Policy::usual().given(&Object::from_json(Kind::ClusterRoleBinding, binding).ok()?)
+            RbacPolicy::usual().given(&Object::from_json(Kind::ClusterRoleBinding, binding).ok()?)
         });
         self.resources.iter().map(rule).chain(of_role.into_iter().flat_map(|it| it.2)).collect()
     }
@@ -85,7 +85,7 @@ impl Grant {
 
 /// The rules that a user has in a namespace.
 fn rules_of(
-    policy: &Policy,
+    policy: &RbacPolicy,
     (name, groups): (&str, &[String]),
     namespace: &str,
 ) -> Vec<PolicyRule> {
@@ -101,7 +101,7 @@ fn rules_of(
         ]);
     }
     policy
-        .rules(Caller { name, groups: &groups }, namespace)
+        .rules(RbacUser { name, groups: &groups }, namespace)
         .map(|(_, rule)| rule.clone())
         .collect()
 }
@@ -123,7 +123,7 @@ impl May {
         let policy = policy_of(model);
         let what = self.grants.iter().find_map(|grant| {
             let owned = rules_of(&policy, (&self.user, &self.groups), &grant.namespace);
-            listed(&uncovered(&owned, &grant.rules()), &grant.namespace)
+            listed(&uncovered_rules(&owned, &grant.rules()), &grant.namespace)
         })?;
         Some(Grading::MayNot.fill(lang, &[("user", &self.user), ("what", &what)]))
     }
@@ -139,9 +139,9 @@ impl MayOnly {
                 .grants
                 .iter()
                 .filter(|it| it.namespace.is_empty() || it.namespace == *namespace);
-            let mut allowed = rules_of(Policy::usual(), user, namespace);
+            let mut allowed = rules_of(RbacPolicy::usual(), user, namespace);
             allowed.extend(grants.flat_map(Grant::rules));
-            listed(&uncovered(&allowed, &rules_of(&policy, user, namespace)), namespace)
+            listed(&uncovered_rules(&allowed, &rules_of(&policy, user, namespace)), namespace)
         })?;
         Some(Grading::MayAlso.fill(lang, &[("user", &self.user), ("what", &what)]))
     }
@@ -164,7 +164,7 @@ fn caller(subject: &Value, namespace: &str) -> (String, Vec<String>) {
 /// What a binding gives to a subject who did not have it `before`. All bindings are read, because a
 /// role can grow under one that is unchanged, also by aggregation.
 pub(super) fn gained(
-    before: &Policy,
+    before: &RbacPolicy,
     model: &Model,
     is_bounded: &dyn Fn(&str) -> bool,
     lang: Lang,
@@ -181,7 +181,7 @@ pub(super) fn gained(
             }
             let owned = rules_of(before, (&user, &groups), namespace);
             let new: Vec<_> = given.iter().filter(|it| !owned.contains(it)).cloned().collect();
-            let what = listed(&uncovered(&owned, &new), namespace)?;
+            let what = listed(&uncovered_rules(&owned, &new), namespace)?;
             let who = groups.first().unwrap_or(&user);
             Some(Grading::MayAlso.fill(lang, &[("user", who), ("what", &what)]))
         })

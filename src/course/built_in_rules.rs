@@ -2,7 +2,7 @@
 
 use serde::Deserialize;
 
-use crate::api::rbac::Policy;
+use crate::api::rbac::RbacPolicy;
 use crate::api::{Kind, Object};
 use crate::lab::{Run, policy_of};
 use crate::scenario::plan::Plan;
@@ -32,7 +32,7 @@ pub enum BuiltIn {
 /// What these rules protect, as it is without the learner's work.
 pub(super) struct Baseline {
     system: Vec<Fields>,
-    policy: Policy,
+    policy: RbacPolicy,
 }
 
 fn is_system(object: &Object) -> bool {

@@ -7,7 +7,7 @@
 //! Simplified: an `emptyDir` in memory outlives a restart of its machine.
 
 use crate::api::pod_volumes::Volume;
-use crate::api::volume_source::Medium;
+use crate::api::volume_source::StorageMedium;
 use crate::api::{
     Container, Kind, ObjectKey, PersistentVolume, PersistentVolumeClaim, Pod, Resource as _, Str,
     Uid,
@@ -126,9 +126,11 @@ fn place_of(
     if let Some(claim) = volume.claim_of(&pod.metadata.name) {
         let medium = medium_of(model, &pod.metadata.namespace, &claim)?;
         return Some(match medium {
-            Medium::Machine(root) => (Place::Machine(pod.spec.node_name.clone()), below(&root)),
-            Medium::Server(name) => (Place::Network(name), below("")),
-            Medium::Disk { driver, handle } => {
+            StorageMedium::Machine(root) => {
+                (Place::Machine(pod.spec.node_name.clone()), below(&root))
+            }
+            StorageMedium::Server(name) => (Place::Network(name), below("")),
+            StorageMedium::Disk { driver, handle } => {
                 (Place::Network(format!("{driver}:{handle}").into()), below(""))
             }
         });
@@ -148,7 +150,7 @@ fn place_of(
     (!is_read_only).then(|| (Place::Pod(uid, volume.name.clone()), below("")))
 }
 
-fn medium_of(model: &Model, namespace: &Str, claim: &Str) -> Option<Medium> {
+fn medium_of(model: &Model, namespace: &Str, claim: &Str) -> Option<StorageMedium> {
     let key = ObjectKey::new(namespace.clone(), claim.clone());
     let claim = PersistentVolumeClaim::of(model.get(Kind::PersistentVolumeClaim, &key)?)?;
     let key = ObjectKey::new("", claim.spec.volume_name.clone());

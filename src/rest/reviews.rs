@@ -3,7 +3,7 @@
 //! Source: kubernetes/kubernetes:pkg/registry/authorization/*/rest.go,
 //! pkg/registry/authentication/*/{rest,storage}.go.
 
-use prova_engine::api::rbac::{Caller, Policy};
+use prova_engine::api::rbac::{RbacPolicy, RbacUser};
 use prova_engine::api::{Kind, Object, ObjectKey, Str};
 use prova_protocol::message::{JSON, Request, Response};
 use prova_protocol::protobuf;
@@ -198,9 +198,9 @@ fn rules(env: Env<'_>, user: &User, spec: &Value) -> Result<Value, Response> {
     // A cluster may leave the bootstrap roles out of etcd; they hold all the same.
     let stores_roles =
         cluster.find(Kind::ClusterRole, &ObjectKey::new("", "cluster-admin")).is_some();
-    let policy = if stores_roles { Policy::stored(&objects) } else { Policy::of(&objects) };
+    let policy = if stores_roles { RbacPolicy::stored(&objects) } else { RbacPolicy::of(&objects) };
     let groups: Vec<Str> = user.groups.iter().map(Str::from).collect();
-    let rules = policy.rules(Caller { name: &user.name, groups: &groups }, namespace);
+    let rules = policy.rules(RbacUser { name: &user.name, groups: &groups }, namespace);
     let (resources, others): (Vec<Value>, Vec<Value>) =
         rules.map(|(_, rule)| json!(rule)).partition(|rule| rule.get("nonResourceURLs").is_none());
     Ok(json!({"resourceRules": resources, "nonResourceRules": others, "incomplete": false}))

@@ -2,7 +2,7 @@
 //!
 //! Source: the discovery documents of kube-apiserver.
 
-use prova_engine::api::{CustomKind, Kind, Object, ObjectKey, Stored, gateway};
+use prova_engine::api::{CustomKind, Kind, Object, ObjectKey, Unstructured, gateway};
 use prova_protocol::schema::Schema;
 use serde_json::Value;
 
@@ -126,7 +126,7 @@ impl Resource {
     }
 
     /// The kind of a CustomResourceDefinition in one entry of its `spec.versions`.
-    fn defined(crd: &Stored, definition: &Value) -> Option<Resource> {
+    fn defined(crd: &Unstructured, definition: &Value) -> Option<Resource> {
         let text = |pointer: &str| crd.at(pointer)?.as_str().filter(|own| !own.is_empty());
         let texts = |pointer: &str| {
             let items = crd.at(pointer).and_then(Value::as_array).into_iter().flatten();
@@ -231,7 +231,7 @@ fn undefined(storage: Storage<'_>) -> impl Iterator<Item = (Kind, &'static str)>
 }
 
 /// The served entries of `spec.versions`; none unless the definition is established.
-fn served_versions(crd: &Stored) -> impl Iterator<Item = &Value> {
+fn served_versions(crd: &Unstructured) -> impl Iterator<Item = &Value> {
     let items = |pointer: &str| crd.at(pointer).and_then(Value::as_array).into_iter().flatten();
     let is_refused = |own: &Value| own["type"] == "Established" && own["status"] != "True";
     let is_established = !items("/status/conditions").any(is_refused);

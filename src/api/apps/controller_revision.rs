@@ -6,27 +6,27 @@ use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
 use crate::api::kind_behavior::Describe;
-use crate::api::kind_metadata::{Facts, facts};
+use crate::api::kind_metadata::{KindMetadata, facts};
 use crate::api::meta::ObjectMeta;
 use crate::api::pod::PodTemplateSpec;
 use crate::api::printer_columns::{self, Column};
-use crate::api::unsimulated_fields::{self, Rest};
+use crate::api::unsimulated_fields::{self, RawFields};
 use crate::api::validation::FieldError;
 
-/// One state of a workload's template.
+/// A snapshot of a workload's pod template.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
 pub struct ControllerRevision {
-    /// The workload's name and a hash of the data.
+    /// The name is the workload's name plus a hash of the data.
     pub metadata: ObjectMeta,
-    /// The patch that brings the workload back to this state; never changes.
+    /// The patch that restores the workload to this revision. Immutable.
     pub data: Arc<Value>,
-    /// Its place in the history; a state that comes back gets a new one.
+    /// The revision number. A rollback to this revision assigns a new number.
     pub revision: i64,
 }
 
 impl ControllerRevision {
-    /// The data that keeps `template`.
+    /// Encodes `template` as revision data.
     ///
     /// Source: kubernetes/kubernetes:pkg/controller/statefulset/stateful_set_utils.go, `getPatch`.
     #[must_use]
@@ -41,21 +41,21 @@ impl ControllerRevision {
         json!({"spec": {"template": json}})
     }
 
-    /// The template that it keeps; none when its data has another shape.
+    /// Returns the stored pod template, or `None` if the data does not contain one.
     #[must_use]
     pub fn kept_template(&self) -> Option<PodTemplateSpec> {
         let json = self.data.pointer("/spec/template")?;
-        let (mut template, mut left): (PodTemplateSpec, _) =
-            unsimulated_fields::read(json, &mut |_| {}).ok()?;
-        if let Some(Value::Object(fields)) = left.remove("spec") {
-            template.spec.rest = Rest::from(fields);
+        let (mut template, mut unknown): (PodTemplateSpec, _) =
+            unsimulated_fields::read_with_unknown_fields(json, &mut |_| {}).ok()?;
+        if let Some(Value::Object(fields)) = unknown.remove("spec") {
+            template.spec.rest = RawFields::from(fields);
         }
         Some(template)
     }
 }
 
 impl Describe for ControllerRevision {
-    const FACTS: Facts = facts!(
+    const FACTS: KindMetadata = facts!(
         ControllerRevision,
         "controllerrevisions",
         [],
@@ -67,11 +67,11 @@ impl Describe for ControllerRevision {
     );
     const COLUMNS: &'static [Column<Self>] = &[
         Column::NAME,
-        Column::new("Controller", |it, _| {
-            let owner = it.metadata.owner_references.iter().find(|owner| owner.controller);
-            printer_columns::or_none(&owner.map(printer_columns::owner).unwrap_or_default())
+        Column::new("Controller", |revision, _| {
+            let owner = revision.metadata.owner_references.iter().find(|owner| owner.controller);
+            printer_columns::or_none(&owner.map(printer_columns::format_owner).unwrap_or_default())
         }),
-        Column::new("Revision", |it, _| it.revision.to_string()),
+        Column::new("Revision", |revision, _| revision.revision.to_string()),
         Column::AGE,
     ];
     const TYPICAL_SIZE: usize = 1_600;
@@ -85,8 +85,8 @@ impl Describe for ControllerRevision {
             errors.push(FieldError::required("data", "data must be a valid JSON object"));
         }
         if self.revision < 0 {
-            let why = "must be greater than or equal to 0";
-            errors.push(FieldError::invalid("revision", self.revision.to_string(), why));
+            let detail = "must be greater than or equal to 0";
+            errors.push(FieldError::invalid("revision", self.revision.to_string(), detail));
         }
     }
 
@@ -104,7 +104,7 @@ mod tests {
     use crate::api::{Kind, Object};
 
     #[test]
-    fn a_template_comes_back_with_everything_that_was_written() {
+    fn template_round_trips_with_unsimulated_fields() {
         let set = Object::from_json(
             Kind::StatefulSet,
             json!({"metadata": {"name": "db"}, "spec": {"template": {

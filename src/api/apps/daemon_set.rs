@@ -7,43 +7,40 @@ use serde::{Deserialize, Serialize};
 use crate::api::conditions::Conditions;
 use crate::api::defaulting;
 use crate::api::intstr::IntOrString;
-use crate::api::kind_behavior::{Describe, Progress, status_with_conditions};
-use crate::api::kind_metadata::{Facts, facts};
+use crate::api::kind_behavior::{Describe, WorkloadProgress, status_with_conditions};
+use crate::api::kind_metadata::{KindMetadata, facts};
 use crate::api::labels::LabelSelector;
 use crate::api::meta::{ObjectMeta, Str};
 use crate::api::pod::{PodSpec, PodTemplateSpec};
 use crate::api::printer_columns::{self, Column};
 use crate::api::stateful_set::UpdateStrategyType;
-use crate::api::validation::{FieldError, not_negative, workloads};
+use crate::api::validation::{FieldError, check_non_negative, workloads};
 
-/// Annotation: how often the template changed, which pods carry as a label.
+/// The annotation that counts template changes. Pods carry the value as a label.
 /// Source: kubernetes/api:apps/v1/types.go `DeprecatedTemplateGeneration`.
 pub const ANNOTATION_TEMPLATE_GENERATION: Str =
     arcstr::literal!("deprecated.daemonset.template.generation");
 
-/// Keeps a pod on every node that suits it.
+/// Runs a pod on every eligible node.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
 pub struct DaemonSet {
-    /// Name.
+    /// Standard object metadata.
     pub metadata: ObjectMeta,
-    /// What is wanted.
+    /// The desired state.
     pub spec: DaemonSetSpec,
-    /// What was counted.
+    /// The observed state.
     pub status: DaemonSetStatus,
 }
 
-/// The wanted state of a DaemonSet.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
 pub struct DaemonSetSpec {
-    /// Which pods are its own.
     pub selector: LabelSelector,
-    /// How new pods look, and which nodes suit them.
+    /// The pod template, which also determines the eligible nodes.
     pub template: PodTemplateSpec,
-    /// How old pods give way to new ones.
     pub update_strategy: DaemonSetUpdateStrategy,
-    /// A pod counts as available after being ready this long \[s\]. Default: 0.
+    /// Seconds that a pod must be ready to count as available. Default: 0.
     pub min_ready_seconds: i32,
     /// How many old ControllerRevisions are kept. Default: 10.
     pub revision_history_limit: i32,
@@ -62,25 +59,21 @@ impl Default for DaemonSetSpec {
     }
 }
 
-/// How old pods give way to new ones.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
 pub struct DaemonSetUpdateStrategy {
-    /// Which way.
     #[serde(rename = "type")]
     pub kind: UpdateStrategyType,
-    /// Bounds of a rolling update.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub rolling_update: Option<RollingUpdateDaemonSet>,
 }
 
-/// Bounds of a DaemonSet's rolling update.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
 pub struct RollingUpdateDaemonSet {
-    /// On how many nodes the pod may be missing; percentages round up. Default: 1.
+    /// The maximum number of nodes without an available pod. Percentages round up. Default: 1.
     pub max_unavailable: IntOrString,
-    /// On how many nodes a new pod may run beside the old one; percentages round up. Default: 0.
+    /// The maximum number of nodes that run both an old and a new pod. Percentages round up. Default: 0.
     pub max_surge: IntOrString,
 }
 
@@ -94,36 +87,35 @@ impl Default for RollingUpdateDaemonSet {
     }
 }
 
-/// What a DaemonSet counted, in nodes.
+/// The observed state of a DaemonSet. All counts are numbers of nodes.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
 pub struct DaemonSetStatus {
     /// Nodes that should run the pod and have one.
     pub current_number_scheduled: i32,
-    /// Nodes that should not and have one.
+    /// Nodes that run the pod but should not.
     pub number_misscheduled: i32,
     /// Nodes that should run the pod.
     pub desired_number_scheduled: i32,
-    /// Those whose pod is ready.
+    /// Nodes whose pod is ready.
     pub number_ready: i32,
-    /// The generation these numbers belong to.
     pub observed_generation: i64,
-    /// Those whose pod has the newest template.
+    /// Nodes whose pod has the latest template.
     pub updated_number_scheduled: i32,
-    /// Those whose pod has been ready long enough.
+    /// Nodes whose pod has been ready for `min_ready_seconds`.
     pub number_available: i32,
-    /// Those where it has not.
+    /// Nodes without an available pod.
     pub number_unavailable: i32,
     /// Counts collisions of revision hashes.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub collision_count: Option<i32>,
-    /// Kubernetes' own controller sets none.
+    /// The upstream controller sets no conditions.
     #[serde(skip_serializing_if = "Conditions::is_empty")]
     pub conditions: Conditions,
 }
 
 impl DaemonSet {
-    /// How often the template changed.
+    /// Returns the generation of the pod template.
     #[must_use]
     pub fn template_generation(&self) -> Option<i64> {
         self.metadata.annotations.get(&ANNOTATION_TEMPLATE_GENERATION)?.parse().ok()
@@ -136,7 +128,7 @@ impl DaemonSet {
 }
 
 impl Describe for DaemonSet {
-    const FACTS: Facts = facts!(
+    const FACTS: KindMetadata = facts!(
         DaemonSet,
         "daemonsets",
         ["ds"],
@@ -148,18 +140,18 @@ impl Describe for DaemonSet {
     );
     const COLUMNS: &'static [Column<Self>] = &[
         Column::NAME,
-        Column::new("Desired", |it, _| it.status.desired_number_scheduled.to_string()),
-        Column::new("Current", |it, _| it.status.current_number_scheduled.to_string()),
-        Column::new("Ready", |it, _| it.status.number_ready.to_string()),
-        Column::new("Up-to-date", |it, _| it.status.updated_number_scheduled.to_string()),
-        Column::new("Available", |it, _| it.status.number_available.to_string()),
-        Column::new("Node Selector", |it, _| {
-            printer_columns::labels(&it.spec.template.spec.node_selector)
+        Column::new("Desired", |set, _| set.status.desired_number_scheduled.to_string()),
+        Column::new("Current", |set, _| set.status.current_number_scheduled.to_string()),
+        Column::new("Ready", |set, _| set.status.number_ready.to_string()),
+        Column::new("Up-to-date", |set, _| set.status.updated_number_scheduled.to_string()),
+        Column::new("Available", |set, _| set.status.number_available.to_string()),
+        Column::new("Node Selector", |set, _| {
+            printer_columns::format_labels(&set.spec.template.spec.node_selector)
         }),
         Column::AGE,
         Column::CONTAINERS,
         Column::IMAGES,
-        Column::wide("Selector", |it, _| printer_columns::selector(&it.spec.selector)),
+        Column::wide("Selector", |set, _| printer_columns::selector(&set.spec.selector)),
     ];
     const TYPICAL_SIZE: usize = 1_800;
     status_with_conditions!();
@@ -173,18 +165,18 @@ impl Describe for DaemonSet {
     }
 
     /// Source: kubernetes/kubectl:pkg/polymorphichelpers/rollout_status.go.
-    fn progress(&self) -> Option<Progress> {
+    fn progress(&self) -> Option<WorkloadProgress> {
         let status = &self.status;
-        let wanted = status.desired_number_scheduled;
-        let seen = status.observed_generation >= self.metadata.generation.max(1);
-        let done = status.updated_number_scheduled >= wanted && status.number_available >= wanted;
-        Some(Progress {
-            wanted,
+        let desired = status.desired_number_scheduled;
+        let observed = status.observed_generation >= self.metadata.generation.max(1);
+        let done = status.updated_number_scheduled >= desired && status.number_available >= desired;
+        Some(WorkloadProgress {
+            wanted: desired,
             have: status.current_number_scheduled,
             ready: status.number_ready,
             available: status.number_available,
             updated: status.updated_number_scheduled,
-            rolled_out: seen && done,
+            rolled_out: observed && done,
         })
     }
 
@@ -196,8 +188,8 @@ impl Describe for DaemonSet {
 
     fn prepare_for_update(&mut self, stored: &Self) {
         let changed = self.spec.template != stored.spec.template;
-        let known = stored.template_generation().unwrap_or(0);
-        self.set_template_generation(known + i64::from(changed));
+        let generation = stored.template_generation().unwrap_or(0);
+        self.set_template_generation(generation + i64::from(changed));
     }
 
     fn same_spec(&self, other: &Self) -> bool {
@@ -210,8 +202,8 @@ impl Describe for DaemonSet {
             Arc::make_mut(this).spec.update_strategy.rolling_update =
                 Some(RollingUpdateDaemonSet::default());
         }
-        if defaulting::lacks(&this.spec.template.spec) {
-            defaulting::pod_spec(&mut Arc::make_mut(this).spec.template.spec);
+        if defaulting::needs_defaults(&this.spec.template.spec) {
+            defaulting::default_pod_spec(&mut Arc::make_mut(this).spec.template.spec);
         }
     }
 
@@ -222,39 +214,39 @@ impl Describe for DaemonSet {
         workloads::check_selector(&spec.selector, "daemonset", errors);
         workloads::check_template_meta(&spec.selector, &spec.template, errors);
         workloads::check_spec(&spec.template.spec, "spec.template.spec", errors);
-        workloads::check_runs_on(&spec.template, "DaemonSet", errors);
-        not_negative(spec.min_ready_seconds, "spec.minReadySeconds", errors);
-        not_negative(spec.revision_history_limit, "spec.revisionHistoryLimit", errors);
+        workloads::check_long_running(&spec.template, "DaemonSet", errors);
+        check_non_negative(spec.min_ready_seconds, "spec.minReadySeconds", errors);
+        check_non_negative(spec.revision_history_limit, "spec.revisionHistoryLimit", errors);
         let strategy = &spec.update_strategy;
         if let (UpdateStrategyType::RollingUpdate, Some(bounds)) =
             (strategy.kind, &strategy.rolling_update)
         {
-            check_bounds(bounds, errors);
+            validate_rolling_update(bounds, errors);
         }
     }
 
     fn check_update(&self, stored: &Self, errors: &mut Vec<FieldError>) {
         self.check(errors);
-        workloads::selector_is_kept(&self.spec.selector, &stored.spec.selector, errors);
+        workloads::check_selector_unchanged(&self.spec.selector, &stored.spec.selector, errors);
     }
 }
 
 /// Source: as above, `ValidateRollingUpdateDaemonSet`.
-fn check_bounds(bounds: &RollingUpdateDaemonSet, errors: &mut Vec<FieldError>) {
+fn validate_rolling_update(bounds: &RollingUpdateDaemonSet, errors: &mut Vec<FieldError>) {
     let path = "spec.updateStrategy.rollingUpdate";
     let (unavailable, surge) = (&bounds.max_unavailable, &bounds.max_surge);
-    workloads::check_part(unavailable, &format!("{path}.maxUnavailable"), errors);
-    workloads::check_part(surge, &format!("{path}.maxSurge"), errors);
-    workloads::check_percent(unavailable, &format!("{path}.maxUnavailable"), errors);
-    workloads::check_percent(surge, &format!("{path}.maxSurge"), errors);
+    workloads::check_int_or_percent(unavailable, &format!("{path}.maxUnavailable"), errors);
+    workloads::check_int_or_percent(surge, &format!("{path}.maxSurge"), errors);
+    workloads::check_max_100_percent(unavailable, &format!("{path}.maxUnavailable"), errors);
+    workloads::check_max_100_percent(surge, &format!("{path}.maxSurge"), errors);
     match (workloads::is_zero(unavailable), workloads::is_zero(surge)) {
         (false, false) => {
-            let why = "may not be set when maxUnavailable is non-zero";
-            errors.push(FieldError::invalid_json(format!("{path}.maxSurge"), surge, why));
+            let detail = "may not be set when maxUnavailable is non-zero";
+            errors.push(FieldError::invalid_json(format!("{path}.maxSurge"), surge, detail));
         }
         (true, true) => {
-            let why = "cannot be 0 when maxSurge is 0";
-            errors.push(FieldError::required(format!("{path}.maxUnavailable"), why));
+            let detail = "cannot be 0 when maxSurge is 0";
+            errors.push(FieldError::required(format!("{path}.maxUnavailable"), detail));
         }
         (true, false) | (false, true) => {}
     }
@@ -267,8 +259,8 @@ mod tests {
     use serde_json::json;
 
     #[test]
-    fn either_a_pod_may_be_missing_or_one_too_many() {
-        let wrong = |bounds: serde_json::Value| {
+    fn exactly_one_of_max_surge_and_max_unavailable_is_nonzero() {
+        let error_count = |bounds: serde_json::Value| {
             let template = json!({"metadata": {"labels": {"app": "log"}},
                 "spec": {"containers": [{"name": "c", "image": "fluentd:1"}]}});
             let spec = json!({"selector": {"matchLabels": {"app": "log"}}, "template": template,
@@ -279,15 +271,15 @@ mod tests {
             set.check(&mut errors);
             errors.len()
         };
-        assert_eq!(wrong(json!({})), 0);
-        assert_eq!(wrong(json!({"maxUnavailable": "10%"})), 0);
-        assert_eq!(wrong(json!({"maxUnavailable": 0, "maxSurge": 1})), 0);
-        assert_eq!(wrong(json!({"maxSurge": 1})), 1);
-        assert_eq!(wrong(json!({"maxUnavailable": 0})), 1);
+        assert_eq!(error_count(json!({})), 0);
+        assert_eq!(error_count(json!({"maxUnavailable": "10%"})), 0);
+        assert_eq!(error_count(json!({"maxUnavailable": 0, "maxSurge": 1})), 0);
+        assert_eq!(error_count(json!({"maxSurge": 1})), 1);
+        assert_eq!(error_count(json!({"maxUnavailable": 0})), 1);
     }
 
     #[test]
-    fn changes_of_the_template_are_counted() {
+    fn template_change_increments_template_generation() {
         let mut set = DaemonSet::default();
         set.prepare_for_create();
         let mut new = set.clone();

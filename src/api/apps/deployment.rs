@@ -8,36 +8,36 @@ use crate::api::conditions::Conditions;
 use crate::api::defaulting;
 use crate::api::intstr::IntOrString;
 use crate::api::kind_behavior::{Describe, replicas_of_a_template, status_with_conditions};
-use crate::api::kind_metadata::{Facts, facts};
+use crate::api::kind_metadata::{KindMetadata, facts};
 use crate::api::labels::LabelSelector;
 use crate::api::meta::{ObjectMeta, Str};
 use crate::api::pod::PodTemplateSpec;
 use crate::api::printer_columns::{self, Column};
 use crate::api::validation::{self, FieldError};
 
-/// Keeps a number of equal pods.
+/// Maintains a number of identical pods.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
 pub struct ReplicaSet {
-    /// Name, owner.
+    /// Standard object metadata.
     pub metadata: ObjectMeta,
-    /// What is wanted.
+    /// The desired state.
     pub spec: ReplicaSetSpec,
-    /// What was counted.
+    /// The observed state.
     pub status: ReplicaSetStatus,
 }
 
-/// The wanted state of a ReplicaSet.
+/// The desired state of a ReplicaSet.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
 pub struct ReplicaSetSpec {
-    /// How many pods. Default: 1.
+    /// The desired number of pods. Default: 1.
     pub replicas: i32,
-    /// A pod counts as available after being ready this long \[s\]. Default: 0.
+    /// Seconds that a pod must be ready to count as available. Default: 0.
     pub min_ready_seconds: i32,
-    /// Which pods are its own.
+    /// Selects the pods that the ReplicaSet manages.
     pub selector: LabelSelector,
-    /// How new pods look.
+    /// The template for new pods.
     pub template: PodTemplateSpec,
 }
 
@@ -52,57 +52,57 @@ impl Default for ReplicaSetSpec {
     }
 }
 
-/// What a ReplicaSet counted.
+/// The observed state of a ReplicaSet.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
 pub struct ReplicaSetStatus {
-    /// Pods that exist.
+    /// The number of pods.
     pub replicas: i32,
-    /// Those that carry all labels of the template.
+    /// The number of pods that have all labels of the template.
     pub fully_labeled_replicas: i32,
-    /// Those that are ready.
+    /// The number of ready pods.
     pub ready_replicas: i32,
-    /// Those that have been ready long enough.
+    /// The number of pods that have been ready for `min_ready_seconds`.
     pub available_replicas: i32,
-    /// The generation these numbers belong to.
+    /// The generation last observed by the controller.
     pub observed_generation: i64,
-    /// ReplicaFailure.
+    /// The `ReplicaFailure` condition, if any.
     #[serde(skip_serializing_if = "Conditions::is_empty")]
     pub conditions: Conditions,
 }
 
-/// Rolls ReplicaSets forward and back.
+/// Manages rollouts and rollbacks of ReplicaSets.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
 pub struct Deployment {
-    /// Name.
+    /// Standard object metadata.
     pub metadata: ObjectMeta,
-    /// What is wanted.
+    /// The desired state.
     pub spec: DeploymentSpec,
-    /// What was counted.
+    /// The observed state.
     pub status: DeploymentStatus,
 }
 
-/// The wanted state of a Deployment.
+/// The desired state of a Deployment.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
 pub struct DeploymentSpec {
-    /// How many pods. Default: 1.
+    /// The desired number of pods. Default: 1.
     pub replicas: i32,
-    /// Which pods are its own.
+    /// Selects the pods that the Deployment manages.
     pub selector: LabelSelector,
-    /// How new pods look.
+    /// The template for new pods.
     pub template: PodTemplateSpec,
-    /// How old pods give way to new ones.
+    /// The strategy for replacing old pods.
     pub strategy: DeploymentStrategy,
-    /// A pod counts as available after being ready this long \[s\]. Default: 0.
+    /// Seconds that a pod must be ready to count as available. Default: 0.
     pub min_ready_seconds: i32,
     /// How many old ReplicaSets are kept. Default: 10.
     pub revision_history_limit: i32,
-    /// Whether changes of the template wait.
+    /// Whether rollouts are paused.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub paused: bool,
-    /// Without progress for this long \[s\] the rollout counts as failed. Default: 600.
+    /// Seconds without progress after which the rollout counts as failed. Default: 600.
     pub progress_deadline_seconds: i32,
 }
 
@@ -122,68 +122,68 @@ impl Default for DeploymentSpec {
     }
 }
 
-/// How old pods give way to new ones.
+/// The strategy for replacing old pods with new ones.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
 pub struct DeploymentStrategy {
-    /// Which way.
+    /// The strategy type.
     #[serde(rename = "type")]
     pub kind: StrategyType,
-    /// Bounds of a rolling update.
+    /// The rolling update parameters.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub rolling_update: Option<RollingUpdate>,
 }
 
-/// The two ways of replacing pods.
+/// The type of a Deployment strategy.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub enum StrategyType {
-    /// A few at a time.
+    /// Replaces pods gradually.
     #[default]
     RollingUpdate,
-    /// All old ones end before the first new one starts.
+    /// Terminates all old pods before creating new ones.
     Recreate,
 }
 
-/// Bounds of a rolling update.
+/// The parameters of a rolling update.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
 pub struct RollingUpdate {
-    /// How many pods may be missing; percentages round down. Default: 25%.
+    /// The maximum number of unavailable pods. Percentages round down. Default: 25%.
     pub max_unavailable: IntOrString,
-    /// How many pods may be too many; percentages round up. Default: 25%.
+    /// The maximum number of pods above the desired count. Percentages round up. Default: 25%.
     pub max_surge: IntOrString,
 }
 
-/// A quarter, the default of both bounds.
+/// The default of `maxUnavailable` and `maxSurge`.
 /// Source: kubernetes/kubernetes:pkg/apis/apps/v1/defaults.go.
-const A_QUARTER: Str = arcstr::literal!("25%");
+const DEFAULT_PERCENT: Str = arcstr::literal!("25%");
 
 impl Default for RollingUpdate {
     fn default() -> Self {
         RollingUpdate {
-            max_unavailable: IntOrString::String(A_QUARTER),
-            max_surge: IntOrString::String(A_QUARTER),
+            max_unavailable: IntOrString::String(DEFAULT_PERCENT),
+            max_surge: IntOrString::String(DEFAULT_PERCENT),
         }
     }
 }
 
-/// What a Deployment counted over its ReplicaSets.
+/// The observed state of a Deployment, summed over its ReplicaSets.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
 pub struct DeploymentStatus {
-    /// The generation these numbers belong to.
+    /// The generation last observed by the controller.
     pub observed_generation: i64,
-    /// Pods that exist.
+    /// The number of pods.
     pub replicas: i32,
-    /// Those of the newest template.
+    /// The number of pods with the latest template.
     pub updated_replicas: i32,
-    /// Those that are ready.
+    /// The number of ready pods.
     pub ready_replicas: i32,
-    /// Those that have been ready long enough.
+    /// The number of pods that have been ready for `min_ready_seconds`.
     pub available_replicas: i32,
-    /// Those still missing.
+    /// The number of desired pods that are not available.
     pub unavailable_replicas: i32,
-    /// Available, Progressing, ReplicaFailure.
+    /// The `Available`, `Progressing` and `ReplicaFailure` conditions.
     #[serde(
         skip_serializing_if = "Conditions::is_empty",
         with = "crate::api::conditions::updated"
@@ -195,7 +195,7 @@ pub struct DeploymentStatus {
 }
 
 impl Describe for ReplicaSet {
-    const FACTS: Facts = facts!(
+    const FACTS: KindMetadata = facts!(
         ReplicaSet,
         "replicasets",
         ["rs"],
@@ -207,20 +207,20 @@ impl Describe for ReplicaSet {
     );
     const COLUMNS: &'static [Column<Self>] = &[
         Column::NAME,
-        Column::new("Desired", |it, _| it.spec.replicas.to_string()),
-        Column::new("Current", |it, _| it.status.replicas.to_string()),
-        Column::new("Ready", |it, _| it.status.ready_replicas.to_string()),
+        Column::new("Desired", |set, _| set.spec.replicas.to_string()),
+        Column::new("Current", |set, _| set.status.replicas.to_string()),
+        Column::new("Ready", |set, _| set.status.ready_replicas.to_string()),
         Column::AGE,
         Column::CONTAINERS,
         Column::IMAGES,
-        Column::wide("Selector", |it, _| printer_columns::selector(&it.spec.selector)),
+        Column::wide("Selector", |set, _| printer_columns::selector(&set.spec.selector)),
     ];
     const TYPICAL_SIZE: usize = 1_600;
     status_with_conditions!();
     replicas_of_a_template!();
 
     fn complete(this: &mut Arc<Self>) {
-        defaulting::replica_set(this);
+        defaulting::default_replica_set(this);
     }
 
     fn check(&self, errors: &mut Vec<FieldError>) {
@@ -229,12 +229,16 @@ impl Describe for ReplicaSet {
 
     fn check_update(&self, stored: &Self, errors: &mut Vec<FieldError>) {
         self.check(errors);
-        validation::workloads::selector_is_kept(&self.spec.selector, &stored.spec.selector, errors);
+        validation::workloads::check_selector_unchanged(
+            &self.spec.selector,
+            &stored.spec.selector,
+            errors,
+        );
     }
 }
 
 impl Describe for Deployment {
-    const FACTS: Facts = facts!(
+    const FACTS: KindMetadata = facts!(
         Deployment,
         "deployments",
         ["deploy"],
@@ -246,20 +250,24 @@ impl Describe for Deployment {
     );
     const COLUMNS: &'static [Column<Self>] = &[
         Column::NAME,
-        Column::new("Ready", |it, _| format!("{}/{}", it.status.ready_replicas, it.spec.replicas)),
-        Column::new("Up-to-date", |it, _| it.status.updated_replicas.to_string()),
-        Column::new("Available", |it, _| it.status.available_replicas.to_string()),
+        Column::new("Ready", |deployment, _| {
+            format!("{}/{}", deployment.status.ready_replicas, deployment.spec.replicas)
+        }),
+        Column::new("Up-to-date", |deployment, _| deployment.status.updated_replicas.to_string()),
+        Column::new("Available", |deployment, _| deployment.status.available_replicas.to_string()),
         Column::AGE,
         Column::CONTAINERS,
         Column::IMAGES,
-        Column::wide("Selector", |it, _| printer_columns::selector(&it.spec.selector)),
+        Column::wide("Selector", |deployment, _| {
+            printer_columns::selector(&deployment.spec.selector)
+        }),
     ];
     const TYPICAL_SIZE: usize = 1_600;
     status_with_conditions!();
     replicas_of_a_template!();
 
     fn complete(this: &mut Arc<Self>) {
-        defaulting::deployment(this);
+        defaulting::default_deployment(this);
     }
 
     fn check(&self, errors: &mut Vec<FieldError>) {
@@ -268,6 +276,10 @@ impl Describe for Deployment {
 
     fn check_update(&self, stored: &Self, errors: &mut Vec<FieldError>) {
         self.check(errors);
-        validation::workloads::selector_is_kept(&self.spec.selector, &stored.spec.selector, errors);
+        validation::workloads::check_selector_unchanged(
+            &self.spec.selector,
+            &stored.spec.selector,
+            errors,
+        );
     }
 }

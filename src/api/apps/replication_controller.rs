@@ -7,38 +7,35 @@ use serde::{Deserialize, Serialize};
 use crate::api::defaulting;
 use crate::api::deployment::ReplicaSetStatus;
 use crate::api::kind_behavior::{
-    Describe, Progress, replicas_of_a_template, status_with_conditions,
+    Describe, WorkloadProgress, replicas_of_a_template, status_with_conditions,
 };
-use crate::api::kind_metadata::{Facts, facts};
+use crate::api::kind_metadata::{KindMetadata, facts};
 use crate::api::labels::{LabelSelector, Labels};
 use crate::api::meta::ObjectMeta;
 use crate::api::pod::PodTemplateSpec;
 use crate::api::printer_columns::{self, Column};
-use crate::api::validation::{FieldError, not_negative, workloads};
+use crate::api::validation::{FieldError, check_non_negative, workloads};
 
-/// Keeps a number of equal pods.
+/// Maintains a number of identical pods.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
 pub struct ReplicationController {
-    /// Name.
+    /// Standard object metadata.
     pub metadata: ObjectMeta,
-    /// What is wanted.
+    /// The desired state.
     pub spec: ReplicationControllerSpec,
-    /// What was counted.
+    /// The observed state.
     pub status: ReplicaSetStatus,
 }
 
-/// The wanted state of a ReplicationController.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
 pub struct ReplicationControllerSpec {
-    /// How many pods. Default: 1.
     pub replicas: i32,
-    /// A pod counts as available after being ready this long \[s\]. Default: 0.
+    /// Seconds that a pod must be ready to count as available. Default: 0.
     pub min_ready_seconds: i32,
-    /// The labels of its pods. Default: those of the template.
+    /// Defaults to the labels of the template.
     pub selector: Labels,
-    /// How new pods look.
     pub template: PodTemplateSpec,
 }
 
@@ -54,7 +51,7 @@ impl Default for ReplicationControllerSpec {
 }
 
 impl Describe for ReplicationController {
-    const FACTS: Facts = facts!(
+    const FACTS: KindMetadata = facts!(
         ReplicationController,
         "replicationcontrollers",
         ["rc"],
@@ -66,27 +63,27 @@ impl Describe for ReplicationController {
     );
     const COLUMNS: &'static [Column<Self>] = &[
         Column::NAME,
-        Column::new("Desired", |it, _| it.spec.replicas.to_string()),
-        Column::new("Current", |it, _| it.status.replicas.to_string()),
-        Column::new("Ready", |it, _| it.status.ready_replicas.to_string()),
+        Column::new("Desired", |rc, _| rc.spec.replicas.to_string()),
+        Column::new("Current", |rc, _| rc.status.replicas.to_string()),
+        Column::new("Ready", |rc, _| rc.status.ready_replicas.to_string()),
         Column::AGE,
         Column::CONTAINERS,
         Column::IMAGES,
-        Column::wide("Selector", |it, _| printer_columns::labels(&it.spec.selector)),
+        Column::wide("Selector", |rc, _| printer_columns::format_labels(&rc.spec.selector)),
     ];
     const TYPICAL_SIZE: usize = 1_600;
     status_with_conditions!();
     replicas_of_a_template!();
 
-    fn progress(&self) -> Option<Progress> {
-        let (wanted, status) = (self.spec.replicas, &self.status);
-        Some(Progress {
-            wanted,
+    fn progress(&self) -> Option<WorkloadProgress> {
+        let (desired, status) = (self.spec.replicas, &self.status);
+        Some(WorkloadProgress {
+            wanted: desired,
             have: status.replicas,
             ready: status.ready_replicas,
             available: status.available_replicas,
             updated: status.fully_labeled_replicas,
-            rolled_out: status.available_replicas >= wanted,
+            rolled_out: status.available_replicas >= desired,
         })
     }
 
@@ -100,8 +97,8 @@ impl Describe for ReplicationController {
         if this.metadata.labels.is_empty() && !labels.is_empty() {
             Arc::make_mut(this).metadata.labels = labels;
         }
-        if defaulting::lacks(&this.spec.template.spec) {
-            defaulting::pod_spec(&mut Arc::make_mut(this).spec.template.spec);
+        if defaulting::needs_defaults(&this.spec.template.spec) {
+            defaulting::default_pod_spec(&mut Arc::make_mut(this).spec.template.spec);
         }
     }
 
@@ -109,14 +106,14 @@ impl Describe for ReplicationController {
     /// `ValidateReplicationControllerSpec`.
     fn check(&self, errors: &mut Vec<FieldError>) {
         let spec = &self.spec;
-        not_negative(spec.min_ready_seconds, "spec.minReadySeconds", errors);
+        check_non_negative(spec.min_ready_seconds, "spec.minReadySeconds", errors);
         if spec.selector.is_empty() {
             errors.push(FieldError::required("spec.selector", ""));
         }
-        not_negative(spec.replicas, "spec.replicas", errors);
+        check_non_negative(spec.replicas, "spec.replicas", errors);
         let selector = LabelSelector::of(spec.selector.clone());
         workloads::check_template_meta(&selector, &spec.template, errors);
         workloads::check_spec(&spec.template.spec, "spec.template.spec", errors);
-        workloads::check_runs_on(&spec.template, "ReplicationController", errors);
+        workloads::check_long_running(&spec.template, "ReplicationController", errors);
     }
 }

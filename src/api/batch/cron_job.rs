@@ -9,43 +9,43 @@ use crate::api::conditions::Conditions;
 use crate::api::cron_schedule::Schedule;
 use crate::api::job::JobSpec;
 use crate::api::kind_behavior::Describe;
-use crate::api::kind_metadata::{Facts, facts};
+use crate::api::kind_metadata::{KindMetadata, facts};
 use crate::api::labels::Labels;
 use crate::api::meta::{ObjectMeta, Str, Time};
 use crate::api::pod::{PodSpec, PodTemplateSpec};
 use crate::api::printer_columns::{self, Column};
-use crate::api::time_zone::Zone;
-use crate::api::validation::{FieldError, job, not_negative};
+use crate::api::time_zone::TimeZone;
+use crate::api::validation::{FieldError, check_non_negative, job};
 
-/// Makes a Job whenever its time has come.
+/// Creates Jobs on a schedule.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
 pub struct CronJob {
-    /// Name.
+    /// Standard object metadata.
     pub metadata: ObjectMeta,
-    /// What is wanted.
+    /// The desired state.
     pub spec: CronJobSpec,
-    /// What was done.
+    /// The observed state.
     pub status: CronJobStatus,
 }
 
-/// The wanted state of a CronJob.
+/// The desired state of a CronJob.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
 pub struct CronJobSpec {
-    /// When: `30 2 * * *`.
+    /// The schedule in cron format, such as `30 2 * * *`.
     pub schedule: Str,
-    /// By whose clocks; unset: those of the controller manager, which show UTC here.
+    /// The schedule's time zone. Defaults to the controller manager's, which is UTC here.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub time_zone: Option<Str>,
-    /// How late a Job may begin \[s\]; unset: however late.
+    /// The deadline in seconds for starting a missed Job. Unset means no deadline.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub starting_deadline_seconds: Option<i64>,
-    /// What happens when the Job before still runs.
+    /// How to handle a previous Job that is still running.
     pub concurrency_policy: ConcurrencyPolicy,
-    /// Whether it waits.
+    /// Whether new Jobs are suspended.
     pub suspend: bool,
-    /// How its Jobs look.
+    /// The template for new Jobs.
     pub job_template: JobTemplateSpec,
     /// How many complete Jobs are kept. Default: 3.
     pub successful_jobs_history_limit: i32,
@@ -69,25 +69,25 @@ impl Default for CronJobSpec {
     }
 }
 
-/// What happens when the Job before still runs.
+/// How a CronJob handles a previous Job that is still running.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub enum ConcurrencyPolicy {
-    /// Both run.
+    /// Runs the Jobs concurrently.
     #[default]
     Allow,
-    /// The new one is left out.
+    /// Skips the new Job.
     Forbid,
-    /// The old one is deleted.
+    /// Deletes the running Job and starts the new one.
     Replace,
 }
 
-/// How Jobs look.
+/// The template from which a CronJob creates Jobs.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
 pub struct JobTemplateSpec {
-    /// Their labels and annotations.
+    /// The labels and annotations of the Jobs.
     pub metadata: JobTemplateMeta,
-    /// Their spec.
+    /// The spec of the Jobs.
     pub spec: JobSpec,
 }
 
@@ -95,64 +95,66 @@ pub struct JobTemplateSpec {
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
 pub struct JobTemplateMeta {
-    /// Labels.
+    /// The labels of the Jobs.
     #[serde(skip_serializing_if = "Labels::is_empty")]
     pub labels: Labels,
-    /// Annotations.
+    /// The annotations of the Jobs.
     #[serde(skip_serializing_if = "Labels::is_empty")]
     pub annotations: Labels,
 }
 
-/// What a CronJob did.
+/// The observed state of a CronJob.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
 pub struct CronJobStatus {
-    /// Jobs that run.
+    /// The running Jobs.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub active: Vec<ObjectReference>,
-    /// The time for which a Job was last made.
+    /// The scheduled time of the most recent Job.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub last_schedule_time: Option<Time>,
-    /// When a Job was last complete.
+    /// The time when a Job last completed successfully.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub last_successful_time: Option<Time>,
-    /// Kubernetes' own controller sets none.
+    /// The upstream controller sets no conditions.
     #[serde(skip_serializing_if = "Conditions::is_empty")]
     pub conditions: Conditions,
 }
 
 impl CronJobSpec {
-    /// Its schedule.
+    /// Parses the schedule in the CronJob's time zone.
     ///
-    /// Errors: what is wrong with schedule or zone.
+    /// Errors: the schedule or the time zone is invalid.
     pub fn times(&self) -> Result<Schedule, String> {
         let name = self.time_zone.as_deref().unwrap_or_default();
-        let zone = Zone::named(name).ok_or_else(|| format!("unknown time zone {name}"))?;
+        let zone = TimeZone::named(name).ok_or_else(|| format!("unknown time zone {name}"))?;
         Schedule::parse(&self.schedule, zone)
     }
 }
 
 impl Describe for CronJob {
-    const FACTS: Facts =
+    const FACTS: KindMetadata =
         facts!(CronJob, "cronjobs", ["cj"], "batch/v1", NAMESPACED, "cronjobs", COUNTED, Simulated);
     const COLUMNS: &'static [Column<Self>] = &[
         Column::NAME,
-        Column::new("Schedule", |it, _| it.spec.schedule.to_string()),
-        Column::new("Timezone", |it, _| {
-            printer_columns::or_none(it.spec.time_zone.as_deref().unwrap_or_default())
+        Column::new("Schedule", |cron, _| cron.spec.schedule.to_string()),
+        Column::new("Timezone", |cron, _| {
+            printer_columns::or_none(cron.spec.time_zone.as_deref().unwrap_or_default())
         }),
-        Column::new("Suspend", |it, _| (if it.spec.suspend { "True" } else { "False" }).to_owned()),
-        Column::new("Active", |it, _| it.status.active.len().to_string()),
-        Column::new("Last Schedule", |it, now| match it.status.last_schedule_time {
-            Some(last) => printer_columns::since(Some(last), now),
+        Column::new("Suspend", |cron, _| {
+            (if cron.spec.suspend { "True" } else { "False" }).to_owned()
+        }),
+        Column::new("Active", |cron, _| cron.status.active.len().to_string()),
+        Column::new("Last Schedule", |cron, now| match cron.status.last_schedule_time {
+            Some(last) => printer_columns::format_age(Some(last), now),
             None => printer_columns::or_none(""),
         }),
         Column::AGE,
         Column::CONTAINERS,
         Column::IMAGES,
-        Column::wide("Selector", |it, _| {
-            let own = it.spec.job_template.spec.selector.as_ref();
-            own.map_or_else(|| printer_columns::or_none(""), printer_columns::selector)
+        Column::wide("Selector", |cron, _| {
+            let selector = cron.spec.job_template.spec.selector.as_ref();
+            selector.map_or_else(|| printer_columns::or_none(""), printer_columns::selector)
         }),
     ];
     const TYPICAL_SIZE: usize = 1_600;
@@ -162,8 +164,8 @@ impl Describe for CronJob {
     }
 
     fn pod_spec(&self) -> Option<(&'static [&'static str], &PodSpec)> {
-        let place = &["spec", "jobTemplate", "spec", "template", "spec"];
-        Some((place, &self.spec.job_template.spec.template.spec))
+        let path = &["spec", "jobTemplate", "spec", "template", "spec"];
+        Some((path, &self.spec.job_template.spec.template.spec))
     }
 
     fn pod_spec_mut(&mut self) -> Option<&mut PodSpec> {
@@ -184,8 +186,8 @@ impl Describe for CronJob {
 
     fn complete(this: &mut Arc<Self>) {
         let mut spec = this.spec.job_template.spec.clone();
-        spec.complete();
-        // A template gets no defaults upstream, so that an indexed one must say how many.
+        spec.set_defaults();
+        // Upstream does not default the template, so an indexed one must set `completions`.
         if spec.completion_mode == crate::api::job::CompletionMode::Indexed {
             spec.completions = this.spec.job_template.spec.completions;
         }
@@ -194,14 +196,14 @@ impl Describe for CronJob {
         }
     }
 
-    /// The name must leave room for the time in the names of its Jobs. Source:
+    /// The name must leave room for the timestamp suffix of Job names. Source:
     /// kubernetes/kubernetes:pkg/apis/batch/validation/validation.go, `ValidateCronJobCreate`.
     fn check(&self, errors: &mut Vec<FieldError>) {
         check_spec(&self.spec, None, errors);
         let name = &self.metadata.name;
         if name.len() > NAME_LENGTH_MAX {
-            let why = format!("must be no more than {NAME_LENGTH_MAX} characters");
-            errors.push(FieldError::invalid_text("metadata.name", name, &why));
+            let detail = format!("must be no more than {NAME_LENGTH_MAX} characters");
+            errors.push(FieldError::invalid_text("metadata.name", name, &detail));
         }
     }
 
@@ -218,21 +220,22 @@ const NAME_LENGTH_MAX: usize = 52;
 fn check_spec(spec: &CronJobSpec, stored: Option<&CronJobSpec>, errors: &mut Vec<FieldError>) {
     check_schedule(spec, stored, errors);
     if stored.is_none_or(|stored| stored.time_zone != spec.time_zone) {
-        check_zone(spec, errors);
+        check_time_zone(spec, errors);
     }
     let deadline = spec.starting_deadline_seconds.unwrap_or(0);
-    not_negative(deadline, "spec.startingDeadlineSeconds", errors);
+    check_non_negative(deadline, "spec.startingDeadlineSeconds", errors);
     let limits = [
         ("successfulJobsHistoryLimit", spec.successful_jobs_history_limit),
         ("failedJobsHistoryLimit", spec.failed_jobs_history_limit),
     ];
     for (field, limit) in limits {
-        not_negative(limit, format!("spec.{field}"), errors);
+        check_non_negative(limit, format!("spec.{field}"), errors);
     }
     let template = &spec.job_template.spec;
     if let Some(selector) = &template.selector {
-        let (path, why) = ("spec.jobTemplate.spec.selector", "`selector` will be auto-generated");
-        errors.push(FieldError::invalid_json(path, selector, why));
+        let (path, detail) =
+            ("spec.jobTemplate.spec.selector", "`selector` will be auto-generated");
+        errors.push(FieldError::invalid_json(path, selector, detail));
     }
     if template.manual_selector == Some(true) {
         let path = "spec.jobTemplate.spec.manualSelector";
@@ -242,43 +245,42 @@ fn check_spec(spec: &CronJobSpec, stored: Option<&CronJobSpec>, errors: &mut Vec
     job::check_spec(template, "spec.jobTemplate.spec", errors);
 }
 
-/// A zone stands in a schedule only if it was there before. Source: as above,
-/// `validateScheduleFormat`.
+/// `TZ` is allowed only if the stored schedule already has it. Source: as above, `validateScheduleFormat`.
 fn check_schedule(spec: &CronJobSpec, stored: Option<&CronJobSpec>, errors: &mut Vec<FieldError>) {
     let (schedule, path) = (&spec.schedule, "spec.schedule");
     if schedule.is_empty() {
         return errors.push(FieldError::required(path, ""));
     }
-    if let Err(why) = Schedule::parse(schedule, Zone::default()) {
-        errors.push(FieldError::invalid_text(path, schedule, &why));
+    if let Err(detail) = Schedule::parse(schedule, TimeZone::default()) {
+        errors.push(FieldError::invalid_text(path, schedule, &detail));
     }
     if !schedule.contains("TZ") {
         return;
     }
-    let why = if !stored.is_some_and(|stored| stored.schedule.contains("TZ")) {
+    let detail = if !stored.is_some_and(|stored| stored.schedule.contains("TZ")) {
         "cannot use TZ or CRON_TZ in schedule, use timeZone field instead"
     } else if spec.time_zone.is_some() {
         "cannot use both timeZone field and TZ or CRON_TZ in schedule"
     } else {
         return;
     };
-    errors.push(FieldError::invalid_text(path, schedule, why));
+    errors.push(FieldError::invalid_text(path, schedule, detail));
 }
 
 /// Source: as above, `validateTimeZone`.
-fn check_zone(spec: &CronJobSpec, errors: &mut Vec<FieldError>) {
+fn check_time_zone(spec: &CronJobSpec, errors: &mut Vec<FieldError>) {
     let Some(zone) = &spec.time_zone else { return };
-    let why = if zone.is_empty() {
+    let detail = if zone.is_empty() {
         "timeZone must be nil or non-empty string".to_owned()
     } else if zone.eq_ignore_ascii_case("local") {
         "timeZone must be an explicit time zone as defined in https://www.iana.org/time-zones"
             .to_owned()
-    } else if Zone::named(zone).is_none() {
+    } else if TimeZone::named(zone).is_none() {
         format!("unknown time zone {zone}")
     } else {
         return;
     };
-    errors.push(FieldError::invalid_text("spec.timeZone", zone, &why));
+    errors.push(FieldError::invalid_text("spec.timeZone", zone, &detail));
 }
 
 #[cfg(test)]
@@ -287,8 +289,8 @@ mod tests {
     use serde_json::json;
 
     #[test]
-    fn schedule_zone_and_template_are_checked() {
-        let wrong = |schedule: &str, zone: Option<&str>, policy: &str| {
+    fn validates_schedule_time_zone_and_template() {
+        let errors_for = |schedule: &str, zone: Option<&str>, policy: &str| {
             let pod =
                 json!({"restartPolicy": policy, "containers": [{"name": "c", "image": "x:1"}]});
             let spec = json!({"schedule": schedule, "timeZone": zone,
@@ -299,27 +301,27 @@ mod tests {
             object.check(&mut errors);
             errors.iter().map(ToString::to_string).collect::<Vec<_>>()
         };
-        assert_eq!(wrong("0 3 * * *", Some("Europe/Istanbul"), "Never"), Vec::<String>::new());
+        assert_eq!(errors_for("0 3 * * *", Some("Europe/Istanbul"), "Never"), Vec::<String>::new());
         let want = "spec.schedule: Invalid value: \"every day\": expected exactly 5 fields, found 2: [every day]";
-        assert_eq!(wrong("every day", None, "Never"), [want]);
-        assert_eq!(wrong("@daily", Some("Mars/Olympus"), "OnFailure").len(), 1);
-        assert_eq!(wrong("@daily", None, "Always").len(), 1);
+        assert_eq!(errors_for("every day", None, "Never"), [want]);
+        assert_eq!(errors_for("@daily", Some("Mars/Olympus"), "OnFailure").len(), 1);
+        assert_eq!(errors_for("@daily", None, "Always").len(), 1);
     }
 
     #[test]
-    fn only_a_new_cron_job_needs_a_short_name() {
-        let named = |letters: usize| {
+    fn name_length_is_validated_only_on_create() {
+        let with_name_length = |length: usize| {
             let pod =
                 json!({"restartPolicy": "Never", "containers": [{"name": "c", "image": "x:1"}]});
-            let json = json!({"metadata": {"name": "a".repeat(letters)}, "spec":
+            let json = json!({"metadata": {"name": "a".repeat(length)}, "spec":
                 {"schedule": "@daily", "jobTemplate": {"spec": {"template": {"spec": pod}}}}});
             let mut object = Object::from_json(Kind::CronJob, json).expect("one");
             object.complete();
             object
         };
-        let (mut errors, long) = (Vec::new(), named(53));
+        let (mut errors, long) = (Vec::new(), with_name_length(53));
         long.check_update(&long, &mut errors);
-        named(52).check(&mut errors);
+        with_name_length(52).check(&mut errors);
         assert_eq!(errors, []);
         long.check(&mut errors);
         assert!(errors[0].to_string().ends_with("must be no more than 52 characters"));

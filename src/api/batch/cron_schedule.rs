@@ -2,70 +2,72 @@
 //!
 //! Source: robfig/cron:v3 `parser.go`, `spec.go`, `constantdelay.go`, which Kubernetes uses.
 
-use crate::api::time_zone::{Unix, Zone, date, days, weekday};
+use crate::api::time_zone::{TimeZone, UnixSeconds, date, days, weekday};
 use crate::kernel::Span;
 
-/// Nanoseconds of a second.
-const SECOND: i64 = 1_000_000_000;
+#[doc(hidden)]
+pub use crate::aliases::batch_cron_schedule::*;
+
+const NANOS_PER_SECOND: i64 = 1_000_000_000;
 const HOUR: i64 = 3600;
 const DAY: i64 = 86_400;
 
-/// When something happens.
+/// A parsed cron schedule.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Schedule {
-    /// Whenever a clock shows one of these times.
-    Clock(Clock),
-    /// After so many seconds each time.
+    /// Fires at the times that match the cron fields.
+    Clock(CronFields),
+    /// Fires at a fixed interval, in seconds.
     Every(i64),
 }
 
-/// Minutes, hours, days, months and days of the week, a bit for each.
+/// The five cron fields as bit sets, and their time zone.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Clock {
+pub struct CronFields {
     minutes: u64,
     hours: u64,
     days: u64,
     months: u64,
     weekdays: u64,
-    zone: Zone,
+    zone: TimeZone,
 }
 
-/// Marks a field that was `*`: when both kinds of days are stated, either is enough.
+/// Marks a field that was `*`. If neither day field is `*`, a day matches when either field does.
 const STAR: u64 = 1 << 63;
 
-/// A field: its least and greatest value, and names for values.
-type Field = (u64, u64, &'static [&'static str]);
+/// The minimum, maximum and value names of a cron field.
+type FieldBounds = (u64, u64, &'static [&'static str]);
 
 const MONTHS: &[&str] =
     &["", "jan", "feb", "mar", "apr", "may", "jun", "jul", "aug", "sep", "oct", "nov", "dec"];
 const WEEKDAYS: &[&str] = &["sun", "mon", "tue", "wed", "thu", "fri", "sat"];
-const FIELDS: [Field; 5] =
+const FIELDS: [FieldBounds; 5] =
     [(0, 59, &[]), (0, 23, &[]), (1, 31, &[]), (1, 12, MONTHS), (0, 6, WEEKDAYS)];
 
-/// The zone that stands before an old schedule, with the rest: `TZ=UTC 0 * * * *`.
+/// Splits a legacy schedule such as `TZ=UTC 0 * * * *` into its fields and time zone.
 ///
-/// Errors: as Kubernetes says it, which shows how its parser fails.
-fn zone_of(text: &str) -> Option<Result<(&str, Zone), String>> {
-    let named = text.strip_prefix("CRON_TZ=").or_else(|| text.strip_prefix("TZ="))?;
-    let Some((name, rest)) = named.split_once(' ') else {
-        let why = "invalid schedule format: runtime error: slice bounds out of range [:-1]";
-        return Some(Err(why.to_owned()));
+/// Errors: the same messages as Kubernetes, including the one for a panic in its parser.
+fn parse_zone_prefix(text: &str) -> Option<Result<(&str, TimeZone), String>> {
+    let suffix = text.strip_prefix("CRON_TZ=").or_else(|| text.strip_prefix("TZ="))?;
+    let Some((name, rest)) = suffix.split_once(' ') else {
+        let message = "invalid schedule format: runtime error: slice bounds out of range [:-1]";
+        return Some(Err(message.to_owned()));
     };
-    let zone = Zone::named(name)
+    let zone = TimeZone::named(name)
         .ok_or_else(|| format!("provided bad location {name}: unknown time zone {name}"));
     Some(zone.map(|zone| (rest.trim(), zone)))
 }
 
 impl Schedule {
-    /// Reads a schedule; its times are those of `zone`.
+    /// Parses a schedule whose times are in `zone`.
     ///
-    /// Errors: what is wrong with it, as Kubernetes says it.
-    pub fn parse(text: &str, zone: Zone) -> Result<Schedule, String> {
+    /// Errors: the schedule is invalid. The message matches Kubernetes.
+    pub fn parse(text: &str, zone: TimeZone) -> Result<Schedule, String> {
         if text.is_empty() {
             return Err("empty spec string".to_owned());
         }
-        let (text, zone) = match zone_of(text) {
-            Some(found) => found?,
+        let (text, zone) = match parse_zone_prefix(text) {
+            Some(parsed) => parsed?,
             None => (text, zone),
         };
         let fields = match text {
@@ -75,7 +77,7 @@ impl Schedule {
             "@daily" | "@midnight" => "0 0 * * *",
             "@hourly" => "0 * * * *",
             _ => match text.strip_prefix("@every ") {
-                Some(span) => return every(text, span),
+                Some(span) => return parse_every(text, span),
                 None if text.starts_with('@') => {
                     return Err(format!("unrecognized descriptor: {text}"));
                 }
@@ -84,91 +86,91 @@ impl Schedule {
         };
         let fields: Vec<&str> = fields.split_whitespace().collect();
         if fields.len() != 5 {
-            let (count, shown) = (fields.len(), fields.join(" "));
-            return Err(format!("expected exactly 5 fields, found {count}: [{shown}]"));
+            let (count, joined) = (fields.len(), fields.join(" "));
+            return Err(format!("expected exactly 5 fields, found {count}: [{joined}]"));
         }
         let mut sets = [0; 5];
         for ((set, text), field) in sets.iter_mut().zip(fields).zip(FIELDS) {
             for part in text.split(',').filter(|part| !part.is_empty()) {
-                *set |= range(part, field)?;
+                *set |= parse_range(part, field)?;
             }
         }
         let [minutes, hours, days, months, weekdays] = sets;
-        Ok(Schedule::Clock(Clock { minutes, hours, days, months, weekdays, zone }))
+        Ok(Schedule::Clock(CronFields { minutes, hours, days, months, weekdays, zone }))
     }
 
-    /// The first time after `moment`; none when there is none in the next five years.
+    /// Returns the first scheduled time after `time`, or `None` if there is none within five years.
     #[must_use]
-    pub fn next(&self, moment: Unix) -> Option<Unix> {
+    pub fn next(&self, time: UnixSeconds) -> Option<UnixSeconds> {
         match self {
-            Schedule::Every(seconds) => Some(moment + seconds),
-            Schedule::Clock(clock) => clock.next(moment),
+            Schedule::Every(seconds) => Some(time + seconds),
+            Schedule::Clock(clock) => clock.next(time),
         }
     }
 }
 
-/// `@every 1h30m`, in whole seconds, at least one; a sign is allowed.
+/// Parses `@every 1h30m` into whole seconds, at least one. A sign is allowed.
 ///
-/// Source: golang/go:src/time/format.go, `ParseDuration`: what 63 bits of nanoseconds do not hold
-/// (292 years) is no duration.
-fn every(text: &str, span: &str) -> Result<Schedule, String> {
-    let bad = || format!("failed to parse duration {text}: time: invalid duration {span:?}");
+/// Source: golang/go:src/time/format.go, `ParseDuration`, which rejects durations that overflow 63 bits of
+/// nanoseconds (292 years).
+fn parse_every(text: &str, span: &str) -> Result<Schedule, String> {
+    let invalid = || format!("failed to parse duration {text}: time: invalid duration {span:?}");
     let length = span.strip_prefix(['-', '+']).unwrap_or(span);
-    let length = length.parse::<Span>().map_err(|_| bad())?;
-    let nanos = i64::try_from(length.as_nanos()).map_err(|_| bad())?;
-    let seconds = if span.starts_with('-') { 1 } else { nanos / SECOND };
+    let length = length.parse::<Span>().map_err(|_| invalid())?;
+    let nanos = i64::try_from(length.as_nanos()).map_err(|_| invalid())?;
+    let seconds = if span.starts_with('-') { 1 } else { nanos / NANOS_PER_SECOND };
     Ok(Schedule::Every(seconds.max(1)))
 }
 
-/// The seconds that are left when Go holds `seconds` as nanoseconds: from 292 years on it wraps
-/// around, so that a deadline meant to be far off may have passed already.
+/// Converts `seconds` to a Go `time.Duration` and back. The value overflows at 292 years, so a very distant
+/// deadline may appear to have passed.
 ///
 /// Source: kubernetes/kubernetes:pkg/controller/job/job_controller.go (`pastActiveDeadline`),
 /// pkg/controller/cronjob/utils.go (`mostRecentScheduleTime`).
 #[must_use]
-pub const fn as_go_holds(seconds: i64) -> i64 {
-    seconds.wrapping_mul(SECOND).div_euclid(SECOND)
+pub const fn wrap_like_go_duration(seconds: i64) -> i64 {
+    seconds.wrapping_mul(NANOS_PER_SECOND).div_euclid(NANOS_PER_SECOND)
 }
 
-/// `*`, `5`, `1-5`, `*/15`, `6-16/4`.
-fn range(text: &str, (least, most, names): Field) -> Result<u64, String> {
+/// Parses `*`, `5`, `1-5`, `*/15` or `6-16/4` into a bit set.
+fn parse_range(text: &str, (min, max, names): FieldBounds) -> Result<u64, String> {
     let number = |text: &str| -> Result<u64, String> {
         let lower = text.to_ascii_lowercase();
-        let named = names.iter().position(|name| !name.is_empty() && *name == lower);
-        let value = named.and_then(|place| u64::try_from(place).ok());
-        let wrong = || {
+        let position = names.iter().position(|name| !name.is_empty() && *name == lower);
+        let value = position.and_then(|index| u64::try_from(index).ok());
+        let invalid = || {
             format!(
                 "failed to parse int from {text}: strconv.Atoi: parsing {text:?}: invalid syntax"
             )
         };
-        value.map_or_else(|| text.parse().map_err(|_| wrong()), Ok)
+        value.map_or_else(|| text.parse().map_err(|_| invalid()), Ok)
     };
     let mut parts = text.split('/');
     let (span, step) = (parts.next().unwrap_or_default(), parts.next());
     if parts.next().is_some() {
         return Err(format!("too many slashes: {text}"));
     }
-    let ends: Vec<&str> = span.split('-').collect();
-    let (first, mut last, star) = match ends.as_slice() {
-        ["*" | "?", ..] => (least, most, true),
-        [one] => (number(one)?, number(one)?, false),
+    let bounds: Vec<&str> = span.split('-').collect();
+    let (first, mut last, star) = match bounds.as_slice() {
+        ["*" | "?", ..] => (min, max, true),
+        [single] => (number(single)?, number(single)?, false),
         [first, last] => (number(first)?, number(last)?, false),
         _ => return Err(format!("too many hyphens: {text}")),
     };
     let step = match step {
         None => 1,
         Some(step) => {
-            if ends.len() == 1 {
-                last = most;
+            if bounds.len() == 1 {
+                last = max;
             }
             number(step)?
         }
     };
-    if first < least {
-        return Err(format!("beginning of range ({first}) below minimum ({least}): {text}"));
+    if first < min {
+        return Err(format!("beginning of range ({first}) below minimum ({min}): {text}"));
     }
-    if last > most {
-        return Err(format!("end of range ({last}) above maximum ({most}): {text}"));
+    if last > max {
+        return Err(format!("end of range ({last}) above maximum ({max}): {text}"));
     }
     if first > last {
         return Err(format!("beginning of range ({first}) beyond end of range ({last}): {text}"));
@@ -176,19 +178,20 @@ fn range(text: &str, (least, most, names): Field) -> Result<u64, String> {
     if step == 0 {
         return Err(format!("step of range should be a positive number: {text}"));
     }
-    let all = (first..=last).filter(|value| (value - first) % step == 0);
-    let bits = all.fold(0, |set, value| set | 1 << value);
+    let values = (first..=last).filter(|value| (value - first) % step == 0);
+    let bits = values.fold(0, |set, value| set | 1 << value);
     Ok(if star && step == 1 { bits | STAR } else { bits })
 }
 
-const fn has(set: u64, value: i64) -> bool {
+const fn has_bit(set: u64, value: i64) -> bool {
     set >> value & 1 == 1
 }
 
-impl Clock {
-    fn fits_day(&self, day: i64) -> bool {
+impl CronFields {
+    fn matches_day(&self, day: i64) -> bool {
         let (_, _, of_month) = date(day);
-        let (of_month, of_week) = (has(self.days, of_month), has(self.weekdays, weekday(day)));
+        let (of_month, of_week) =
+            (has_bit(self.days, of_month), has_bit(self.weekdays, weekday(day)));
         if (self.days | self.weekdays) & STAR > 0 {
             of_month && of_week
         } else {
@@ -196,18 +199,18 @@ impl Clock {
         }
     }
 
-    /// Goes on from the next second, field by field, the largest first. Whenever a field runs over,
-    /// the larger ones are looked at again.
-    fn next(&self, moment: Unix) -> Option<Unix> {
+    /// Advances from the next second field by field, largest unit first. When a field wraps around, the
+    /// larger ones are checked again.
+    fn next(&self, time: UnixSeconds) -> Option<UnixSeconds> {
         let zone = &self.zone;
-        let mut at = moment + 1;
+        let mut at = time + 1;
         let (first_year, _, _) = date(zone.local(at).div_euclid(DAY));
         'wrap: loop {
             let (mut year, mut month, _) = date(zone.local(at).div_euclid(DAY));
             if year > first_year + 5 {
                 return None;
             }
-            while !has(self.months, month) {
+            while !has_bit(self.months, month) {
                 (year, month) = if month == 12 { (year + 1, 1) } else { (year, month + 1) };
                 at = zone.moment(days(year, month, 1) * DAY);
                 if month == 1 {
@@ -215,21 +218,21 @@ impl Clock {
                 }
             }
             let mut day = zone.local(at).div_euclid(DAY);
-            while !self.fits_day(day) {
+            while !self.matches_day(day) {
                 day += 1;
                 at = midnight(zone, day);
                 if date(day).2 == 1 {
                     continue 'wrap;
                 }
             }
-            while !has(self.hours, zone.local(at).rem_euclid(DAY) / HOUR) {
-                // By the length of an hour, not by the clock: one that is skipped is passed over.
+            while !has_bit(self.hours, zone.local(at).rem_euclid(DAY) / HOUR) {
+                // Advance by elapsed time, not local time, to step over an hour that DST skips.
                 at = at - zone.local(at).rem_euclid(HOUR) + HOUR;
                 if zone.local(at).rem_euclid(DAY) / HOUR == 0 {
                     continue 'wrap;
                 }
             }
-            while !has(self.minutes, zone.local(at).rem_euclid(HOUR) / 60) {
+            while !has_bit(self.minutes, zone.local(at).rem_euclid(HOUR) / 60) {
                 at = at - at.rem_euclid(60) + 60;
                 if zone.local(at).rem_euclid(HOUR) / 60 == 0 {
                     continue 'wrap;
@@ -243,8 +246,8 @@ impl Clock {
     }
 }
 
-/// The beginning of a local day; where clocks jump over midnight, the nearest moment to it.
-fn midnight(zone: &Zone, day: i64) -> Unix {
+/// Returns the start of a local day, or the nearest time if DST skips midnight.
+fn midnight(zone: &TimeZone, day: i64) -> UnixSeconds {
     let at = zone.moment(day * DAY);
     let hour = zone.local(at).rem_euclid(DAY) / HOUR;
     match hour {
@@ -258,26 +261,27 @@ fn midnight(zone: &Zone, day: i64) -> Unix {
 mod tests {
     use super::*;
 
-    /// The next times after one in a zone, written `MM-DD hh:mm` in local time.
-    fn next(text: &str, zone: &str, (month, day, hour): (i64, i64, i64)) -> String {
-        let zone = Zone::named(zone).expect("a zone");
+    /// Formats the times as `MM-DD hh:mm` in local time.
+    fn next_three_times(text: &str, zone: &str, (month, day, hour): (i64, i64, i64)) -> String {
+        let zone = TimeZone::named(zone).expect("a zone");
         let schedule = Schedule::parse(text, zone.clone()).expect("a schedule");
         let mut at = zone.moment(days(2026, month, day) * DAY + hour * HOUR);
-        let mut all = Vec::new();
+        let mut times = Vec::new();
         for _ in 0..3 {
             at = schedule.next(at).expect("a time");
             let local = zone.local(at);
             let (_, month, day) = date(local.div_euclid(DAY));
             let minutes = local.rem_euclid(DAY) / 60;
-            all.push(format!("{month:02}-{day:02} {:02}:{:02}", minutes / 60, minutes % 60));
+            times.push(format!("{month:02}-{day:02} {:02}:{:02}", minutes / 60, minutes % 60));
         }
-        all.join(", ")
+        times.join(", ")
     }
 
     #[test]
-    fn times_follow_from_the_fields() {
-        let check =
-            |text: &str, want: &str| assert_eq!(next(text, "UTC", (1, 1, 12)), want, "{text}");
+    fn next_times_match_the_cron_fields() {
+        let check = |text: &str, want: &str| {
+            assert_eq!(next_three_times(text, "UTC", (1, 1, 12)), want, "{text}")
+        };
         check("*/20 * * * *", "01-01 12:20, 01-01 12:40, 01-01 13:00");
         check("30 2 * * 1-5", "01-02 02:30, 01-05 02:30, 01-06 02:30");
         check("0 0 13 * 5", "01-02 00:00, 01-09 00:00, 01-13 00:00");
@@ -287,17 +291,17 @@ mod tests {
     }
 
     #[test]
-    fn clocks_that_jump_skip_or_repeat() {
-        // In the night of 29 March there is no 02:30 in Berlin.
-        let spring = next("30 2 * * *", "Europe/Berlin", (3, 28, 12));
+    fn dst_transitions_skip_or_repeat_a_run() {
+        // On 29 March, Berlin has no 02:30.
+        let spring = next_three_times("30 2 * * *", "Europe/Berlin", (3, 28, 12));
         assert_eq!(spring, "03-30 02:30, 03-31 02:30, 04-01 02:30");
-        let autumn = next("30 2 * * *", "Europe/Berlin", (10, 24, 12));
+        let autumn = next_three_times("30 2 * * *", "Europe/Berlin", (10, 24, 12));
         assert_eq!(autumn, "10-25 02:30, 10-25 02:30, 10-26 02:30");
     }
 
     #[test]
-    fn a_span_is_as_long_as_go_can_hold() {
-        let parse = |text: &str| Schedule::parse(text, Zone::default());
+    fn every_interval_is_limited_to_go_duration_range() {
+        let parse = |text: &str| Schedule::parse(text, TimeZone::default());
         assert_eq!(parse("@every 9223372036s"), Ok(Schedule::Every(9_223_372_036)));
         assert_eq!(parse("@every 1h0.5s"), Ok(Schedule::Every(3600)));
         assert_eq!(parse("@every -1h"), Ok(Schedule::Every(1)));
@@ -306,18 +310,22 @@ mod tests {
                 format!("failed to parse duration @every {text}: time: invalid duration {text:?}");
             assert_eq!(parse(&format!("@every {text}")), Err(want));
         }
-        assert_eq!([60, i64::MAX, 9_223_372_037].map(as_go_holds), [60, -1, -9_223_372_037]);
+        assert_eq!(
+            [60, i64::MAX, 9_223_372_037].map(wrap_like_go_duration),
+            [60, -1, -9_223_372_037]
+        );
     }
 
     #[test]
-    fn what_is_no_schedule_is_named() {
-        let wrong = |text: &str| Schedule::parse(text, Zone::default()).expect_err("an error");
-        assert_eq!(wrong("every day"), "expected exactly 5 fields, found 2: [every day]");
-        assert_eq!(wrong("0 24 * * *"), "end of range (24) above maximum (23): 24");
-        assert_eq!(wrong("0 0 * * 7"), "end of range (7) above maximum (6): 7");
-        assert!(wrong("x * * * *").starts_with("failed to parse int from x"));
-        assert_eq!(wrong("@often"), "unrecognized descriptor: @often");
-        let never = Schedule::parse("0 0 31 2 *", Zone::default()).expect("well formed");
+    fn invalid_schedules_return_upstream_errors() {
+        let parse_error =
+            |text: &str| Schedule::parse(text, TimeZone::default()).expect_err("an error");
+        assert_eq!(parse_error("every day"), "expected exactly 5 fields, found 2: [every day]");
+        assert_eq!(parse_error("0 24 * * *"), "end of range (24) above maximum (23): 24");
+        assert_eq!(parse_error("0 0 * * 7"), "end of range (7) above maximum (6): 7");
+        assert!(parse_error("x * * * *").starts_with("failed to parse int from x"));
+        assert_eq!(parse_error("@often"), "unrecognized descriptor: @often");
+        let never = Schedule::parse("0 0 31 2 *", TimeZone::default()).expect("well formed");
         assert_eq!(never.next(0), None);
     }
 }

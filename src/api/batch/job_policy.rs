@@ -7,86 +7,86 @@ use serde::{Deserialize, Serialize};
 use crate::api::conditions::ConditionStatus;
 use crate::api::meta::Str;
 
-/// Rules about failed pods; the first that matches counts.
+/// Rules for handling failed pods. The first matching rule applies.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
 pub struct PodFailurePolicy {
-    /// The rules.
+    /// The rules, in evaluation order.
     pub rules: Vec<PodFailurePolicyRule>,
 }
 
-/// One rule about failed pods.
+/// A rule for handling failed pods.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct PodFailurePolicyRule {
-    /// What follows.
+    /// The action to take when the rule matches.
     pub action: FailureAction,
-    /// If a container ended with such a code.
+    /// Matches on container exit codes.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub on_exit_codes: Option<OnExitCodes>,
-    /// If the pod has such a condition.
+    /// Matches on pod conditions.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub on_pod_conditions: Vec<OnPodCondition>,
 }
 
-/// What follows from a failed pod.
+/// The action to take for a failed pod.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub enum FailureAction {
     /// The Job fails.
     FailJob,
     /// The pod's index fails.
     FailIndex,
-    /// Nothing: a new pod is made, and the failure does not count.
+    /// The pod is replaced, and the failure is not counted.
     Ignore,
-    /// It counts, as without a rule.
+    /// The failure is counted, as it is by default.
     Count,
 }
 
-/// Exit codes of containers.
+/// A requirement on container exit codes.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct OnExitCodes {
-    /// Whose; unset: any container's.
+    /// The container to check. Unset means any container.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub container_name: Option<Str>,
     /// `In` or `NotIn`.
     pub operator: Str,
-    /// The codes.
+    /// The exit codes.
     #[serde(default)]
     pub values: Vec<i32>,
 }
 
-/// A condition of a pod.
+/// A pattern that matches a pod condition.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct OnPodCondition {
-    /// Which.
+    /// The condition type.
     #[serde(rename = "type")]
     pub kind: Str,
-    /// Its status. Default: True.
-    #[serde(default = "holds")]
+    /// The required status. Default: True.
+    #[serde(default = "default_status")]
     pub status: ConditionStatus,
 }
 
-const fn holds() -> ConditionStatus {
+const fn default_status() -> ConditionStatus {
     ConditionStatus::True
 }
 
-/// When an indexed Job is complete early; one rule is enough.
+/// Rules under which an indexed Job succeeds early.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
 pub struct SuccessPolicy {
-    /// The rules.
+    /// The Job succeeds when any of these rules is met.
     pub rules: Vec<SuccessPolicyRule>,
 }
 
-/// Indexes that must have ended well.
+/// A requirement on the succeeded indexes.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
 pub struct SuccessPolicyRule {
-    /// Which: `0,2-4`; unset: any.
+    /// The indexes to consider, such as `0,2-4`. Unset means any.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub succeeded_indexes: Option<Str>,
-    /// How many of them; unset: all.
+    /// The number of these indexes that must succeed. Unset means all.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub succeeded_count: Option<i32>,
 }

@@ -3,56 +3,56 @@
 //! Simplified: selectors of fields and labels are not taken into account.
 //! Source: kubernetes/apiserver:pkg/cel/library/authz.go.
 
-use super::evaluate::Outcome;
-use super::opaque_values::Special;
+use super::evaluate::EvalResult;
+use super::opaque_values::OpaqueValue;
 use super::value::Value;
 use crate::api::name_syntax::{is_dns1123_label, is_dns1123_subdomain};
 
-/// What is asked of the authorizer, as far as it has been said.
+/// The attributes of an authorization check, built up by chained calls.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Check {
-    /// Somebody else than the sender: namespace and name of a service account.
+pub struct AuthorizerCheck {
+    /// The namespace and name of a service account to check instead of the requesting user.
     pub account: Option<(String, String)>,
-    /// A path that is no object; empty for objects.
+    /// The path of a non-resource request. Empty for resource requests.
     pub path: String,
-    /// The group of the API.
+    /// The API group.
     pub group: String,
-    /// `pods`
+    /// The resource, such as `pods`.
     pub resource: String,
-    /// `status`; empty for the object itself.
+    /// The subresource, such as `status`, or empty.
     pub subresource: String,
-    /// Empty for the whole cluster.
+    /// The namespace. Empty means cluster-wide.
     pub namespace: String,
-    /// Empty for any object.
+    /// The object name. Empty means any object.
     pub name: String,
 }
 
-/// What the authorizer says.
+/// The result of an authorization check.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Decision {
-    /// Whether it is allowed.
+pub struct AuthorizerDecision {
+    /// Whether the request is allowed.
     pub allowed: bool,
-    /// Why.
+    /// The reason for the decision.
     pub reason: String,
 }
 
-/// Says more of what is asked, or reads an answer; none when these are not about rights.
+/// Sets an attribute of a check or reads a decision. Returns `None` for other functions.
 ///
-/// `check` itself is asked of [`super::Variables::decide`].
-pub(super) fn call(name: &str, args: &[Value]) -> Option<Outcome> {
-    let [Value::Special(own), rest @ ..] = args else { return None };
-    if let Special::Decision(own) = &**own {
+/// `check` itself is handled by [`super::Variables::decide`].
+pub(super) fn call(name: &str, args: &[Value]) -> Option<EvalResult> {
+    let [Value::Special(special), rest @ ..] = args else { return None };
+    if let OpaqueValue::Decision(decision) = &**special {
         return Some(Ok(match name {
-            "allowed" => Value::Bool(own.allowed),
-            "reason" => Value::text(&own.reason),
+            "allowed" => Value::Bool(decision.allowed),
+            "reason" => Value::text(&decision.reason),
             "errored" => Value::Bool(false),
             "error" => Value::text(""),
             _ => return None,
         }));
     }
-    let Special::Check(own) = &**own else { return None };
+    let OpaqueValue::Check(base) = &**special else { return None };
     let texts: Option<Vec<&str>> = rest.iter().map(Value::as_text).collect();
-    let mut check = own.clone();
+    let mut check = base.clone();
     let (field, text) = match (name, texts?.as_slice()) {
         ("serviceAccount", [namespace, name]) => {
             if !is_dns1123_subdomain(name) {
@@ -62,7 +62,7 @@ pub(super) fn call(name: &str, args: &[Value]) -> Option<Outcome> {
                 return Some(Err("Invalid service account namespace".to_owned()));
             }
             check.account = Some(((*namespace).to_owned(), (*name).to_owned()));
-            return Some(Ok(Special::Check(check).into()));
+            return Some(Ok(OpaqueValue::Check(check).into()));
         }
         ("path" | "resource", [text]) if text.trim().is_empty() => {
             return Some(Err(format!("{name} must not be empty")));
@@ -77,5 +77,5 @@ pub(super) fn call(name: &str, args: &[Value]) -> Option<Outcome> {
         _ => return None,
     };
     text.clone_into(field);
-    Some(Ok(Special::Check(check).into()))
+    Some(Ok(OpaqueValue::Check(check).into()))
 }

@@ -7,280 +7,314 @@ use ::cel::common::ast::{
     SelectExpr, operators,
 };
 
-use super::opaque_values::Special;
-use super::runtime_cost::{self, Run, is_constant, is_path};
-use super::value::{Key, RESERVED, Value};
+use super::opaque_values::OpaqueValue;
+use super::runtime_cost::{self, EvalContext, is_constant, is_path};
+use super::value::{MapKey, RESERVED, Value};
 use super::{comprehensions, functions, numbers, regexp};
 use crate::kernel::OrderedMap;
 
-/// What an expression comes to, or why it fails.
-pub(super) type Outcome = Result<Value, String>;
+/// The value of an expression, or an error message.
+pub(super) type EvalResult = Result<Value, String>;
 
-/// A name that a macro has brought, and those around it.
-pub(super) struct Scope<'a> {
-    outer: Option<&'a Scope<'a>>,
+/// A variable bound by a macro, linked to the enclosing scope.
+pub(super) struct LocalScope<'a> {
+    outer: Option<&'a LocalScope<'a>>,
     name: &'a str,
-    /// A failure is kept: `x.all(…)` may be false in spite of it.
-    value: Outcome,
+    /// Can hold an error, because `x.all(…)` may still evaluate to false.
+    value: EvalResult,
 }
 
-impl<'a> Scope<'a> {
-    /// A name for a value, inside of others.
-    pub(super) fn new(outer: Option<&'a Scope<'a>>, name: &'a str, value: Value) -> Scope<'a> {
-        Scope { outer, name, value: Ok(value) }
+impl<'a> LocalScope<'a> {
+    pub(super) fn new(
+        outer: Option<&'a LocalScope<'a>>,
+        name: &'a str,
+        value: Value,
+    ) -> LocalScope<'a> {
+        LocalScope { outer, name, value: Ok(value) }
     }
 }
 
-/// No function takes values of these types.
+/// The error for argument types that match no overload.
 pub(super) fn no_overload<T>() -> Result<T, String> {
     Err("no such overload".to_owned())
 }
 
-/// What an expression comes to.
+/// Evaluates an expression.
 ///
-/// Errors: in CEL's words; it costs too much.
-pub(super) fn evaluate(tree: &IdedExpr, run: &Run<'_>, scope: Option<&Scope<'_>>) -> Outcome {
-    run.check()?;
+/// Errors: a CEL runtime error, or the cost limit is exceeded.
+pub(super) fn evaluate(
+    tree: &IdedExpr,
+    run: &EvalContext<'_>,
+    scope: Option<&LocalScope<'_>>,
+) -> EvalResult {
+    run.check_limit()?;
     match &tree.expr {
         Expr::Unspecified => Err("an empty expression".to_owned()),
-        Expr::Literal(own) => Ok(literal(own)),
-        Expr::Ident(name) => named(name, run, scope),
-        Expr::Select(own) => select(own, run, scope),
-        Expr::List(own) => {
+        Expr::Literal(literal) => Ok(literal_value(literal)),
+        Expr::Ident(name) => resolve_identifier(name, run, scope),
+        Expr::Select(select) => eval_select(select, run, scope),
+        Expr::List(list) => {
             if !is_constant(tree) {
-                run.spend(runtime_cost::LIST)?;
+                run.spend(runtime_cost::LIST_COST)?;
             }
-            list(own, run, scope)
+            eval_list(list, run, scope)
         }
-        Expr::Map(own) => {
+        Expr::Map(map) => {
             if !is_constant(tree) {
-                run.spend(runtime_cost::MAP)?;
+                run.spend(runtime_cost::MAP_COST)?;
             }
-            entries(&own.entries, run, scope)
+            eval_entries(&map.entries, run, scope)
         }
-        // `Object.spec{replicas: 1}` and `JSONPatch{op: 'add'}`: what they are is known from where they
-        // stand.
-        Expr::Struct(own) => {
-            run.spend(runtime_cost::STRUCT)?;
-            entries(&own.entries, run, scope)
+        // The type name in `Object.spec{replicas: 1}` or `JSONPatch{op: 'add'}` is implied by the context.
+        Expr::Struct(object) => {
+            run.spend(runtime_cost::STRUCT_COST)?;
+            eval_entries(&object.entries, run, scope)
         }
-        Expr::Comprehension(own) => walk(own, run, scope),
-        Expr::Call(own) => call(own, run, scope),
+        Expr::Comprehension(fold) => eval_comprehension(fold, run, scope),
+        Expr::Call(call) => eval_call(call, run, scope),
     }
 }
 
-fn literal(own: &LiteralValue) -> Value {
-    match own {
-        LiteralValue::Boolean(own) => Value::Bool(*own.inner()),
-        LiteralValue::Bytes(own) => Value::Bytes(own.inner().into()),
-        LiteralValue::Double(own) => Value::Double(*own.inner()),
-        LiteralValue::Int(own) => Value::Int(*own.inner()),
+fn literal_value(literal: &LiteralValue) -> Value {
+    match literal {
+        LiteralValue::Boolean(value) => Value::Bool(*value.inner()),
+        LiteralValue::Bytes(value) => Value::Bytes(value.inner().into()),
+        LiteralValue::Double(value) => Value::Double(*value.inner()),
+        LiteralValue::Int(value) => Value::Int(*value.inner()),
         LiteralValue::Null => Value::Null,
-        LiteralValue::String(own) => Value::text(own.inner()),
-        LiteralValue::UInt(own) => Value::Uint(*own.inner()),
+        LiteralValue::String(value) => Value::text(value.inner()),
+        LiteralValue::UInt(value) => Value::Uint(*value.inner()),
     }
 }
 
-fn named(name: &str, run: &Run<'_>, scope: Option<&Scope<'_>>) -> Outcome {
+fn resolve_identifier(
+    name: &str,
+    run: &EvalContext<'_>,
+    scope: Option<&LocalScope<'_>>,
+) -> EvalResult {
     run.spend(1)?;
     let mut inner = scope;
-    while let Some(own) = inner {
-        if own.name == name {
-            return own.value.clone();
+    while let Some(current) = inner {
+        if current.name == name {
+            return current.value.clone();
         }
-        inner = own.outer;
+        inner = current.outer;
     }
     if let Some(value) = run.variables.get(name) {
         return value;
     }
-    let types = functions::TYPES.iter().find(|own| **own == name);
-    types.map(|own| Value::Type(own)).ok_or_else(|| format!("no such attribute(s): {name}"))
+    let types = functions::TYPES.iter().find(|type_name| **type_name == name);
+    types
+        .map(|type_name| Value::Type(type_name))
+        .ok_or_else(|| format!("no such attribute(s): {name}"))
 }
 
-fn select(own: &SelectExpr, run: &Run<'_>, scope: Option<&Scope<'_>>) -> Outcome {
-    let SelectExpr { operand, field, test } = own;
-    // A policy's own variables are worked out when they are needed, each by itself.
+fn eval_select(
+    select: &SelectExpr,
+    run: &EvalContext<'_>,
+    scope: Option<&LocalScope<'_>>,
+) -> EvalResult {
+    let SelectExpr { operand, field, test } = select;
+    // Each policy variable is evaluated lazily.
     if let Expr::Ident(name) = &operand.expr
         && let Some(value) = run.variables.get(&format!("{name}.{field}"))
     {
         run.spend(if *test { 1 } else { 2 })?;
         return if *test { Ok(Value::Bool(value?.type_name() != "null_type")) } else { value };
     }
-    if let Some(name) = functions::named_type(own) {
+    if let Some(name) = functions::qualified_type_name(select) {
         return Ok(Value::Type(name));
     }
     run.spend(u64::from(!test) + u64::from(!is_path(operand)))?;
     let operand = evaluate(operand, run, scope)?;
-    let found = member(&operand, field);
+    let result = get_field(&operand, field);
     match (test, operand) {
         (true, Value::Optional(None)) => Ok(Value::Bool(false)),
-        (true, Value::Map(_) | Value::Optional(Some(_))) => Ok(Value::Bool(found.is_some())),
-        (false, Value::Optional(_)) => Ok(Value::Optional(found.map(Arc::new))),
-        (false, Value::Map(_)) => found.ok_or_else(|| format!("no such key: {field}")),
+        (true, Value::Map(_) | Value::Optional(Some(_))) => Ok(Value::Bool(result.is_some())),
+        (false, Value::Optional(_)) => Ok(Value::Optional(result.map(Arc::new))),
+        (false, Value::Map(_)) => result.ok_or_else(|| format!("no such key: {field}")),
         _ => no_overload(),
     }
 }
 
-/// The field of an object, or of what is optional.
-fn member(value: &Value, field: &str) -> Option<Value> {
+/// Returns a field of an object or of an optional object.
+fn get_field(value: &Value, field: &str) -> Option<Value> {
     if let Value::Optional(inner) = value {
-        return member(inner.as_deref()?, field);
+        return get_field(inner.as_deref()?, field);
     }
-    let Value::Map(own) = value else { return None };
+    let Value::Map(map) = value else { return None };
     let escaped = || {
         let name = RESERVED.contains(&field).then(|| format!("__{field}__"))?;
-        own.get(&Key::Text(name.as_str().into()))
+        map.get(&MapKey::Text(name.as_str().into()))
     };
-    own.get(&Key::Text(field.into())).or_else(escaped).cloned()
+    map.get(&MapKey::Text(field.into())).or_else(escaped).cloned()
 }
 
-fn list(own: &ListExpr, run: &Run<'_>, scope: Option<&Scope<'_>>) -> Outcome {
-    let mut all = Vec::with_capacity(own.elements.len());
-    for (place, element) in own.elements.iter().enumerate() {
+fn eval_list(list: &ListExpr, run: &EvalContext<'_>, scope: Option<&LocalScope<'_>>) -> EvalResult {
+    let mut values = Vec::with_capacity(list.elements.len());
+    for (index, element) in list.elements.iter().enumerate() {
         let value = evaluate(element, run, scope)?;
-        if own.optional_indices.contains(&place) {
-            all.extend(given(value)?);
+        if list.optional_indices.contains(&index) {
+            values.extend(unwrap_optional(value)?);
         } else {
-            all.push(value);
+            values.push(value);
         }
     }
-    Ok(Value::list(all))
+    Ok(Value::list(values))
 }
 
-/// What an optional value holds.
-fn given(value: Value) -> Result<Option<Value>, String> {
-    let Value::Optional(own) = value else { return no_overload() };
-    Ok(own.map(Arc::unwrap_or_clone))
+fn unwrap_optional(value: Value) -> Result<Option<Value>, String> {
+    let Value::Optional(inner) = value else { return no_overload() };
+    Ok(inner.map(Arc::unwrap_or_clone))
 }
 
-fn entries(own: &[IdedEntryExpr], run: &Run<'_>, scope: Option<&Scope<'_>>) -> Outcome {
-    let mut all = OrderedMap::new();
-    for entry in own {
+fn eval_entries(
+    entries: &[IdedEntryExpr],
+    run: &EvalContext<'_>,
+    scope: Option<&LocalScope<'_>>,
+) -> EvalResult {
+    let mut map = OrderedMap::new();
+    for entry in entries {
         let (key, value, optional) = match &entry.expr {
-            EntryExpr::StructField(own) => {
-                (Key::Text(own.field.as_str().into()), &own.value, own.optional)
+            EntryExpr::StructField(field) => {
+                (MapKey::Text(field.field.as_str().into()), &field.value, field.optional)
             }
-            EntryExpr::MapEntry(own) => {
-                let key = evaluate(&own.key, run, scope)?;
-                let Some(key) = Key::of(&key) else { return no_overload() };
-                (key, &own.value, own.optional)
+            EntryExpr::MapEntry(pair) => {
+                let key = evaluate(&pair.key, run, scope)?;
+                let Some(key) = MapKey::from_value(&key) else { return no_overload() };
+                (key, &pair.value, pair.optional)
             }
         };
         let value = evaluate(value, run, scope)?;
-        let value = if optional { given(value)? } else { Some(value) };
+        let value = if optional { unwrap_optional(value)? } else { Some(value) };
         if let Some(value) = value {
-            all.insert(key, value);
+            map.insert(key, value);
         }
     }
-    Ok(Value::Map(Arc::new(all)))
+    Ok(Value::Map(Arc::new(map)))
 }
 
-/// `all`, `exists`, `map`, `filter`: the parser has turned them into one loop.
-fn walk(own: &ComprehensionExpr, run: &Run<'_>, scope: Option<&Scope<'_>>) -> Outcome {
-    let range = evaluate(&own.iter_range, run, scope)?;
-    let items: Box<dyn Iterator<Item = Value> + '_> = if let Value::List(all) = &range {
-        Box::new(all.iter().cloned())
-    } else if let Value::Map(all) = &range {
-        Box::new(all.keys().map(Key::value))
+/// Evaluates the loop that the parser generates for `all`, `exists`, `map` and `filter`.
+fn eval_comprehension(
+    fold: &ComprehensionExpr,
+    run: &EvalContext<'_>,
+    scope: Option<&LocalScope<'_>>,
+) -> EvalResult {
+    let range = evaluate(&fold.iter_range, run, scope)?;
+    let items: Box<dyn Iterator<Item = Value> + '_> = if let Value::List(values) = &range {
+        Box::new(values.iter().cloned())
+    } else if let Value::Map(map) = &range {
+        Box::new(map.keys().map(MapKey::to_value))
     } else {
         return no_overload();
     };
-    if let Some(gathered) = comprehensions::gathered(own) {
-        return comprehensions::gather((own, gathered), items, run, scope);
+    if let Some(builder) = comprehensions::as_list_builder(fold) {
+        return comprehensions::build_list((fold, builder), items, run, scope);
     }
-    let so_far = |value, outer| Scope { outer, name: &own.accu_var, value };
-    let mut result = evaluate(&own.accu_init, run, scope);
+    let accu_scope = |value, outer| LocalScope { outer, name: &fold.accu_var, value };
+    let mut result = evaluate(&fold.accu_init, run, scope);
     for item in items {
-        run.check()?;
-        let held = so_far(result, scope);
-        let goes_on = evaluate(&own.loop_cond, run, Some(&held));
-        if goes_on.is_ok_and(|own| own.as_bool() == Some(false)) {
-            result = held.value;
+        run.check_limit()?;
+        let accu = accu_scope(result, scope);
+        let condition = evaluate(&fold.loop_cond, run, Some(&accu));
+        if condition.is_ok_and(|value| value.as_bool() == Some(false)) {
+            result = accu.value;
             break;
         }
-        let step = Scope { outer: Some(&held), name: &own.iter_var, value: Ok(item) };
-        result = evaluate(&own.loop_step, run, Some(&step));
+        let step = LocalScope { outer: Some(&accu), name: &fold.iter_var, value: Ok(item) };
+        result = evaluate(&fold.loop_step, run, Some(&step));
     }
-    evaluate(&own.result, run, Some(&so_far(result, scope)))
+    evaluate(&fold.result, run, Some(&accu_scope(result, scope)))
 }
 
-fn call(own: &CallExpr, run: &Run<'_>, scope: Option<&Scope<'_>>) -> Outcome {
-    let CallExpr { func_name, target, args } = own;
-    let value = |place: usize| match args.get(place) {
+fn eval_call(call: &CallExpr, run: &EvalContext<'_>, scope: Option<&LocalScope<'_>>) -> EvalResult {
+    let CallExpr { func_name, target, args } = call;
+    let value = |index: usize| match args.get(index) {
         Some(tree) => evaluate(tree, run, scope),
         None => no_overload(),
     };
     match func_name.as_str() {
-        operators::LOGICAL_AND => return both(value(0), || value(1), false),
-        operators::LOGICAL_OR => return both(value(0), || value(1), true),
+        operators::LOGICAL_AND => return eval_logical(value(0), || value(1), false),
+        operators::LOGICAL_OR => return eval_logical(value(0), || value(1), true),
         operators::CONDITIONAL => {
             return match value(0)?.as_bool() {
-                Some(holds) => {
-                    let place = if holds { 1 } else { 2 };
-                    let found = value(place);
-                    // Its first name is a part of the choice.
-                    if args.get(place).is_some_and(is_path) {
+                Some(condition) => {
+                    let index = if condition { 1 } else { 2 };
+                    let result = value(index);
+                    // The cost of the conditional includes the root identifier of the branch.
+                    if args.get(index).is_some_and(is_path) {
                         run.refund();
                     }
-                    found
+                    result
                 }
                 None => no_overload(),
             };
         }
-        // Only a plain `false` ends a loop; a failure does not.
+        // Only `false` ends a loop; an error does not.
         operators::NOT_STRICTLY_FALSE => {
             run.spend(1)?;
-            let strictly = value(0).is_ok_and(|own| own.as_bool() == Some(false));
-            return Ok(Value::Bool(!strictly));
+            let is_false = value(0).is_ok_and(|value| value.as_bool() == Some(false));
+            return Ok(Value::Bool(!is_false));
         }
-        "optMap" | "optFlatMap" => return within(own, run, scope),
-        _ if comprehensions::names(own).is_some() => return comprehensions::walk(own, run, scope),
+        "optMap" | "optFlatMap" => return eval_opt_map(call, run, scope),
+        _ if comprehensions::variable_count(call).is_some() => {
+            return comprehensions::evaluate_macro(call, run, scope);
+        }
         _ => {}
     }
-    if let Some(name) = functions::spelled_out(own) {
+    if let Some(name) = functions::qualified_function_name(call) {
         let args = args.iter().map(|tree| evaluate(tree, run, scope));
-        return charged((own, &name), &args.collect::<Result<Vec<_>, _>>()?, run);
+        return call_with_cost((call, &name), &args.collect::<Result<Vec<_>, _>>()?, run);
     }
     let target = target.iter().map(AsRef::as_ref).chain(args);
     let args = target.map(|tree| evaluate(tree, run, scope)).collect::<Result<Vec<_>, _>>()?;
-    charged((own, func_name), &args, run)
+    call_with_cost((call, func_name), &args, run)
 }
 
-/// Calls a function, and counts what that costs.
-fn charged((own, name): (&CallExpr, &str), args: &[Value], run: &Run<'_>) -> Outcome {
-    let is_step = [operators::INDEX, operators::OPT_INDEX, operators::OPT_SELECT].contains(&name);
-    let is_free = name == operators::IN && own.args.get(1).is_some_and(is_constant)
-        || runtime_cost::is_done(own);
-    let price = if is_step {
-        if own.args.get(1).is_some_and(is_path) {
+/// Calls a function and charges its cost.
+fn call_with_cost(
+    (call, name): (&CallExpr, &str),
+    args: &[Value],
+    run: &EvalContext<'_>,
+) -> EvalResult {
+    let is_access = [operators::INDEX, operators::OPT_INDEX, operators::OPT_SELECT].contains(&name);
+    let is_free = name == operators::IN && call.args.get(1).is_some_and(is_constant)
+        || runtime_cost::is_constant_conversion(call);
+    let cost = if is_access {
+        if call.args.get(1).is_some_and(is_path) {
             run.refund();
         }
-        1 + u64::from(!own.args.first().is_some_and(is_path))
+        1 + u64::from(!call.args.first().is_some_and(is_path))
     } else if is_free {
         0
     } else {
-        runtime_cost::price(name, args)
+        runtime_cost::call_cost(name, args)
     };
-    run.spend(price)?;
-    if let ("check", [Value::Special(own), Value::Text(verb)]) = (name, args)
-        && let Special::Check(check) = &**own
+    run.spend(cost)?;
+    if let ("check", [Value::Special(special), Value::Text(verb)]) = (name, args)
+        && let OpaqueValue::Check(check) = &**special
     {
-        return Ok(Special::Decision(run.variables.decide(check, verb)).into());
+        return Ok(OpaqueValue::Decision(run.variables.decide(check, verb)).into());
     }
-    let found = match regexp::call(name, args, &run.patterns) {
-        Some(found) => found,
+    let result = match regexp::call(name, args, &run.patterns) {
+        Some(result) => result,
         None => functions::call(name, args),
     };
-    match &found {
-        Ok(result) => run.spend(runtime_cost::made(name, result).saturating_sub(price))?,
-        Err(why) => run.give_up(why)?,
+    match &result {
+        Ok(result) => run.spend(runtime_cost::result_cost(name, result).saturating_sub(cost))?,
+        Err(error) => run.abort_if_cost_exceeded(error)?,
     }
-    found
+    result
 }
 
-/// `&&` and `||`: one side may decide alone, even when the other one fails.
-fn both(first: Outcome, second: impl FnOnce() -> Outcome, decisive: bool) -> Outcome {
-    let decides = |own: &Outcome| own.as_ref().is_ok_and(|own| own.as_bool() == Some(decisive));
+/// Evaluates `&&` or `||`. Either operand can decide the result, even if the other fails.
+fn eval_logical(
+    first: EvalResult,
+    second: impl FnOnce() -> EvalResult,
+    decisive: bool,
+) -> EvalResult {
+    let decides =
+        |result: &EvalResult| result.as_ref().is_ok_and(|value| value.as_bool() == Some(decisive));
     if decides(&first) {
         return first;
     }
@@ -294,33 +328,37 @@ fn both(first: Outcome, second: impl FnOnce() -> Outcome, decisive: bool) -> Out
     }
 }
 
-/// `x.optMap(v, v + 1)`: an expression over what is optional, if it is there.
-fn within(own: &CallExpr, run: &Run<'_>, scope: Option<&Scope<'_>>) -> Outcome {
-    let (Some(target), [name, inner]) = (&own.target, own.args.as_slice()) else {
+/// Evaluates `x.optMap(v, v + 1)` or `optFlatMap`.
+fn eval_opt_map(
+    call: &CallExpr,
+    run: &EvalContext<'_>,
+    scope: Option<&LocalScope<'_>>,
+) -> EvalResult {
+    let (Some(target), [name, inner]) = (&call.target, call.args.as_slice()) else {
         return no_overload();
     };
     let Expr::Ident(name) = &name.expr else { return no_overload() };
     run.spend(3)?;
-    let Some(value) = given(evaluate(target, run, scope)?)? else {
+    let Some(value) = unwrap_optional(evaluate(target, run, scope)?)? else {
         return Ok(Value::Optional(None));
     };
-    let step = Scope { outer: scope, name, value: Ok(value) };
-    let found = evaluate(inner, run, Some(&step))?;
-    Ok(if own.func_name == "optMap" { Value::Optional(Some(Arc::new(found))) } else { found })
+    let step = LocalScope { outer: scope, name, value: Ok(value) };
+    let result = evaluate(inner, run, Some(&step))?;
+    Ok(if call.func_name == "optMap" { Value::Optional(Some(Arc::new(result))) } else { result })
 }
 
-/// `a[b]` and `a[?b]`.
-pub(super) fn index(of: &Value, place: &Value) -> Result<Option<Value>, String> {
-    match of {
+/// Implements `a[b]` and `a[?b]`.
+pub(super) fn get_element(container: &Value, subscript: &Value) -> Result<Option<Value>, String> {
+    match container {
         Value::Optional(None) => Ok(None),
-        Value::Optional(Some(own)) => index(own, place),
-        Value::Map(own) => Ok(Key::of(place).and_then(|key| own.get(&key)).cloned()),
-        Value::List(own) => {
-            let Some(place) = numbers::whole(place) else {
-                let kind = place.type_name();
+        Value::Optional(Some(inner)) => get_element(inner, subscript),
+        Value::Map(map) => Ok(MapKey::from_value(subscript).and_then(|key| map.get(&key)).cloned()),
+        Value::List(list) => {
+            let Some(index) = numbers::to_exact_i64(subscript) else {
+                let kind = subscript.type_name();
                 return Err(format!("unsupported index type '{kind}' in list"));
             };
-            Ok(usize::try_from(place).ok().and_then(|place| own.get(place)).cloned())
+            Ok(usize::try_from(index).ok().and_then(|index| list.get(index)).cloned())
         }
         Value::Null
         | Value::Bool(_)

@@ -1,9 +1,9 @@
 //! Infers the type of an expression as far as possible before evaluation.
 //!
-//! The fields of objects can be anything (`dyn`), so a condition that only names one is refused:
-//! `object.spec.paused == true` is a condition, `object.spec.paused` is none.
+//! Object fields have type `dyn`, so a field alone is rejected as a condition: `object.spec.paused == true`
+//! is valid, `object.spec.paused` is not.
 //!
-//! Simplified: where the types of a function's result are not known here, nothing is refused.
+//! Simplified: a call whose result type is unknown is always accepted.
 //! Source: google/cel-go:checker/checker.go;
 //! kubernetes/apiserver:pkg/admission/plugin/cel/compile.go `CompileCELExpression`.
 
@@ -11,37 +11,36 @@ use crate::kernel::OrderedMap;
 
 use ::cel::common::ast::{CallExpr, Expr, IdedExpr, LiteralValue, SelectExpr, operators};
 
-use super::functions::{named_type, spelled_out};
+use super::functions::{qualified_function_name, qualified_type_name};
 
-/// The name of a type; none when it is not known here.
-pub type Type = Option<&'static str>;
+/// The name of a CEL type, or `None` if it cannot be inferred.
+pub type InferredType = Option<&'static str>;
 
-/// A policy's own variables with their types.
-pub type Own = OrderedMap<String, Type>;
+/// The types of a policy's variables, by name.
+pub type VariableTypes = OrderedMap<String, InferredType>;
 
-/// What names stand for at one place of an expression.
+/// The variables in scope at one point of an expression.
 #[derive(Clone, Copy)]
-pub(super) struct Scope<'a> {
-    /// The policy's own variables.
-    pub(super) own: &'a Own,
-    /// What loops around that place call their items.
+pub(super) struct TypeScope<'a> {
+    /// The variables that the policy declares.
+    pub(super) variables: &'a VariableTypes,
+    /// The variables bound by enclosing comprehensions.
     pub(super) bound: &'a [&'a str],
 }
 
-impl Scope<'_> {
-    /// The type of a policy's own variable, if the expression is one. Errors: there is none of that name.
-    pub(super) fn variable(&self, tree: &SelectExpr) -> Option<Result<Type, ()>> {
-        let is_own =
-            named(&tree.operand) == Some("variables") && !self.bound.contains(&"variables");
-        is_own.then(|| self.own.get(&tree.field).copied().ok_or(()))
+impl TypeScope<'_> {
+    /// Returns the type of `variables.NAME`, or `None` for other expressions. Fails if it is undeclared.
+    pub(super) fn variable_type(&self, tree: &SelectExpr) -> Option<Result<InferredType, ()>> {
+        let is_variable =
+            as_identifier(&tree.operand) == Some("variables") && !self.bound.contains(&"variables");
+        is_variable.then(|| self.variables.get(&tree.field).copied().ok_or(()))
     }
 }
 
-/// Anything.
-const DYN: Type = Some("dyn");
+const DYN: InferredType = Some("dyn");
 
-/// Lists and maps whose contents are known. Others are `list` or `map`, and fit all.
-const CONTAINERS: [&str; 18] = [
+/// List and map types with known element types. Others are just `list` or `map`, and match any of them.
+const CONTAINER_TYPES: [&str; 18] = [
     "list(bool)",
     "list(bytes)",
     "list(double)",
@@ -62,7 +61,7 @@ const CONTAINERS: [&str; 18] = [
     "map(string, string)",
 ];
 
-/// What a request and its namespace say of themselves: type, field, type of the field.
+/// The fields of the request and namespace types, as `(type, field, field type)`.
 ///
 /// Source: as above, `BuildRequestType` `BuildNamespaceType`.
 const FIELDS: [(&str, &str, &str); 45] = [
@@ -113,7 +112,7 @@ const FIELDS: [(&str, &str, &str); 45] = [
     ("kubernetes.NamespaceCondition", "reason", "string"),
 ];
 
-const TEXTS: [&str; 15] = [
+const STRING_FUNCTIONS: [&str; 15] = [
     "charAt",
     "find",
     "format",
@@ -130,8 +129,9 @@ const TEXTS: [&str; 15] = [
     "trim",
     "upperAscii",
 ];
-const NUMBERS: [&str; 6] = ["asInteger", "compareTo", "indexOf", "int", "lastIndexOf", "size"];
-const TRUTHS: [&str; 27] = [
+const INT_FUNCTIONS: [&str; 6] =
+    ["asInteger", "compareTo", "indexOf", "int", "lastIndexOf", "size"];
+const BOOL_FUNCTIONS: [&str; 27] = [
     "all",
     "allowed",
     "bool",
@@ -160,8 +160,8 @@ const TRUTHS: [&str; 27] = [
     "sets.intersects",
     "startsWith",
 ];
-/// Other functions that always give the same type.
-const RESULTS: [(&str, &str); 15] = [
+/// Other functions with a fixed result type.
+const RESULT_TYPES: [(&str, &str); 15] = [
     ("asApproximateFloat", "double"),
     ("bytes", "bytes"),
     ("cidr", "net.CIDR"),
@@ -194,21 +194,19 @@ pub(super) const ARITHMETIC: [&str; 5] = [
     operators::MODULO,
 ];
 
-/// Whether nothing else adds up or compares with a type.
-pub(super) fn is_plain(kind: &str) -> bool {
-    let all = ["bool", "double", "int", "list", "map", "string", "uint"];
-    all.contains(&kind.split('(').next().unwrap_or(kind))
+/// Whether the type supports arithmetic and comparison only with compatible types.
+pub(super) fn is_basic_type(kind: &str) -> bool {
+    let basic = ["bool", "double", "int", "list", "map", "string", "uint"];
+    basic.contains(&kind.split('(').next().unwrap_or(kind))
 }
 
-/// Whether values of two types can stand for each other.
-pub(super) fn are_alike(a: &str, b: &str) -> bool {
-    let outer = |own: &str| own.split('(').next().map(str::to_owned);
-    let is_open = |own: &str| !own.contains('(') || own.contains("dyn");
-    a == b || a == "dyn" || b == "dyn" || outer(a) == outer(b) && (is_open(a) || is_open(b))
+pub(super) fn are_compatible(a: &str, b: &str) -> bool {
+    let outer = |kind: &str| kind.split('(').next().map(str::to_owned);
+    let is_generic = |kind: &str| !kind.contains('(') || kind.contains("dyn");
+    a == b || a == "dyn" || b == "dyn" || outer(a) == outer(b) && (is_generic(a) || is_generic(b))
 }
 
-/// Of what type the items of a list or the values of a map are.
-pub(super) fn item(kind: &'static str) -> Type {
+pub(super) fn element_type(kind: &'static str) -> InferredType {
     if kind == "dyn" {
         return DYN;
     }
@@ -216,34 +214,34 @@ pub(super) fn item(kind: &'static str) -> Type {
     inner.strip_prefix("list(").or_else(|| Some(inner.strip_prefix("map(")?.split_once(", ")?.1))
 }
 
-/// The name that an expression is, if it is nothing else.
-pub(super) fn named(tree: &IdedExpr) -> Option<&str> {
+pub(super) fn as_identifier(tree: &IdedExpr) -> Option<&str> {
     let Expr::Ident(name) = &tree.expr else { return None };
     Some(name)
 }
 
-/// The type of a field, if the object is one whose fields are known. Errors: it has none of that name.
-pub(super) fn field(of: Type, name: &str) -> Result<Type, ()> {
-    let mut fields = FIELDS.iter().filter(|own| Some(own.0) == of).peekable();
+/// Returns the type of a field. Fails if the parent is a known object type without that field.
+pub(super) fn field_type(parent: InferredType, name: &str) -> Result<InferredType, ()> {
+    let mut fields = FIELDS.iter().filter(|field| Some(field.0) == parent).peekable();
     if fields.peek().is_none() {
-        return Ok(of.and_then(item));
+        return Ok(parent.and_then(element_type));
     }
-    fields.find(|own| own.1 == name).map(|own| Some(own.2)).ok_or(())
+    fields.find(|field| field.1 == name).map(|field| Some(field.2)).ok_or(())
 }
 
-/// What all of them are, if it is one type.
-fn common<'a>(mut trees: impl Iterator<Item = &'a IdedExpr>, own: Scope<'_>) -> Type {
-    let first = within(trees.next()?, own)?;
-    trees.all(|tree| within(tree, own) == Some(first)).then_some(first)
+/// Returns the type shared by all expressions, if any.
+fn common_type<'a>(
+    mut trees: impl Iterator<Item = &'a IdedExpr>,
+    scope: TypeScope<'_>,
+) -> InferredType {
+    let first = infer_in_scope(trees.next()?, scope)?;
+    trees.all(|tree| infer_in_scope(tree, scope) == Some(first)).then_some(first)
 }
 
-/// The type of a whole expression.
-pub(super) fn of(tree: &IdedExpr, own: &Own) -> Type {
-    within(tree, Scope { own, bound: &[] })
+pub(super) fn infer_type(tree: &IdedExpr, variables: &VariableTypes) -> InferredType {
+    infer_in_scope(tree, TypeScope { variables, bound: &[] })
 }
 
-/// The type of an expression.
-pub(super) fn within(tree: &IdedExpr, own: Scope<'_>) -> Type {
+pub(super) fn infer_in_scope(tree: &IdedExpr, scope: TypeScope<'_>) -> InferredType {
     match &tree.expr {
         Expr::Literal(literal) => Some(match literal {
             LiteralValue::Boolean(_) => "bool",
@@ -254,7 +252,7 @@ pub(super) fn within(tree: &IdedExpr, own: Scope<'_>) -> Type {
             LiteralValue::String(_) => "string",
             LiteralValue::UInt(_) => "uint",
         }),
-        Expr::Ident(name) if own.bound.contains(&name.as_str()) => None,
+        Expr::Ident(name) if scope.bound.contains(&name.as_str()) => None,
         Expr::Ident(name) => match name.as_str() {
             "object" | "oldObject" | "params" => DYN,
             "request" => Some("kubernetes.AdmissionRequest"),
@@ -262,31 +260,34 @@ pub(super) fn within(tree: &IdedExpr, own: Scope<'_>) -> Type {
             _ => None,
         },
         Expr::Select(select) if select.test => Some("bool"),
-        Expr::Select(select) if named_type(select).is_some() => None,
+        Expr::Select(select) if qualified_type_name(select).is_some() => None,
         Expr::Select(select) => {
-            let known = own.variable(select);
-            let known = known.unwrap_or_else(|| field(within(&select.operand, own), &select.field));
-            known.ok().flatten()
+            let resolved = scope.variable_type(select);
+            let resolved = resolved.unwrap_or_else(|| {
+                field_type(infer_in_scope(&select.operand, scope), &select.field)
+            });
+            resolved.ok().flatten()
         }
         Expr::List(list) => {
-            let inner = common(list.elements.iter(), own);
-            let found =
-                CONTAINERS.into_iter().find(|it| it.starts_with("list") && item(it) == inner);
+            let inner = common_type(list.elements.iter(), scope);
+            let found = CONTAINER_TYPES
+                .into_iter()
+                .find(|kind| kind.starts_with("list") && element_type(kind) == inner);
             found.filter(|_| inner.is_some() && list.optional_indices.is_empty()).or(Some("list"))
         }
-        Expr::Map(_) => map(tree, own).or(Some("map")),
-        // `all` and its like begin with a truth, `map` and `filter` with an empty list.
-        Expr::Comprehension(walk) => {
-            let is_sum = named(&walk.result) == Some(walk.accu_var.as_str());
-            within(if is_sum { &walk.accu_init } else { &walk.result }, own)
+        Expr::Map(_) => map_literal_type(tree, scope).or(Some("map")),
+        // The accumulator starts as a bool for `all` and `exists`, and as a list for `map` and `filter`.
+        Expr::Comprehension(fold) => {
+            let is_accu = as_identifier(&fold.result) == Some(fold.accu_var.as_str());
+            infer_in_scope(if is_accu { &fold.accu_init } else { &fold.result }, scope)
         }
-        Expr::Call(call) => called(call, own),
+        Expr::Call(call) => call_type(call, scope),
         Expr::Unspecified | Expr::Struct(_) => None,
     }
 }
 
-/// The type of a map that is written out, if texts lead to values of one type.
-fn map(tree: &IdedExpr, own: Scope<'_>) -> Type {
+/// Returns the type of a map literal with string keys and values of one type.
+fn map_literal_type(tree: &IdedExpr, scope: TypeScope<'_>) -> InferredType {
     use ::cel::common::ast::EntryExpr::MapEntry;
     let Expr::Map(map) = &tree.expr else { return None };
     let mut pairs = Vec::with_capacity(map.entries.len());
@@ -294,40 +295,41 @@ fn map(tree: &IdedExpr, own: Scope<'_>) -> Type {
         let MapEntry(pair) = &entry.expr else { return None };
         pairs.push(pair);
     }
-    let keys = common(pairs.iter().map(|pair| &pair.key), own);
-    let inner = common(pairs.iter().map(|pair| &pair.value), own)?;
-    let fits = |it: &&'static str| it.starts_with("map") && item(it) == Some(inner);
-    CONTAINERS.into_iter().find(fits).filter(|_| keys == Some("string"))
+    let keys = common_type(pairs.iter().map(|pair| &pair.key), scope);
+    let inner = common_type(pairs.iter().map(|pair| &pair.value), scope)?;
+    let fits = |kind: &&'static str| kind.starts_with("map") && element_type(kind) == Some(inner);
+    CONTAINER_TYPES.into_iter().find(fits).filter(|_| keys == Some("string"))
 }
 
-fn called(call: &CallExpr, own: Scope<'_>) -> Type {
-    let name = spelled_out(call);
+fn call_type(call: &CallExpr, scope: TypeScope<'_>) -> InferredType {
+    let name = qualified_function_name(call);
     let name = name.as_deref().unwrap_or(&call.func_name);
-    let truths = [operators::LOGICAL_AND, operators::LOGICAL_OR, operators::LOGICAL_NOT];
-    if truths.contains(&name) || name == operators::IN || COMPARISONS.contains(&name) {
+    let logical = [operators::LOGICAL_AND, operators::LOGICAL_OR, operators::LOGICAL_NOT];
+    if logical.contains(&name) || name == operators::IN || COMPARISONS.contains(&name) {
         return Some("bool");
     }
-    let of = |place: usize| call.args.get(place).and_then(|tree| within(tree, own));
-    // Of two types the more general one counts.
-    let both =
-        |a: Type, b: Type| if a == b || a == DYN { a } else { b.filter(|own| *own == "dyn") };
+    let arg = |index: usize| call.args.get(index).and_then(|tree| infer_in_scope(tree, scope));
+    // Picks the more general of two types.
+    let unify = |a: InferredType, b: InferredType| {
+        if a == b || a == DYN { a } else { b.filter(|kind| *kind == "dyn") }
+    };
     if name == operators::CONDITIONAL {
-        return both(of(1), of(2));
+        return unify(arg(1), arg(2));
     }
     if ARITHMETIC.contains(&name) {
-        let plain = [of(0), of(1)].into_iter().flatten().find(|own| is_plain(own));
-        return plain.or_else(|| both(of(0), of(1)));
+        let basic = [arg(0), arg(1)].into_iter().flatten().find(|kind| is_basic_type(kind));
+        return basic.or_else(|| unify(arg(0), arg(1)));
     }
     if name == operators::INDEX {
-        return of(0).and_then(item);
+        return arg(0).and_then(element_type);
     }
-    if TRUTHS.contains(&name) {
+    if BOOL_FUNCTIONS.contains(&name) {
         Some("bool")
-    } else if TEXTS.contains(&name) {
+    } else if STRING_FUNCTIONS.contains(&name) {
         Some("string")
-    } else if NUMBERS.contains(&name) {
+    } else if INT_FUNCTIONS.contains(&name) {
         Some("int")
     } else {
-        RESULTS.iter().find(|(own, _)| *own == name).map(|(_, result)| *result)
+        RESULT_TYPES.iter().find(|(function, _)| *function == name).map(|(_, result)| *result)
     }
 }

@@ -6,14 +6,15 @@
 use ::cel::common::ast::{CallExpr, EntryExpr, Expr, IdedExpr, LiteralValue, operators};
 
 use super::expression_result_type::{
-    ARITHMETIC, COMPARISONS, Own, Scope, Type, are_alike, field, is_plain, item, named, within,
+    ARITHMETIC, COMPARISONS, InferredType, TypeScope, VariableTypes, are_compatible, as_identifier,
+    element_type, field_type, infer_in_scope, is_basic_type,
 };
-use super::functions::spelled_out;
-use super::regexp::{is_beyond, pattern};
+use super::functions::qualified_function_name;
+use super::regexp::{compile_regex, is_unsimulated_regex_error};
 use super::{comprehensions, timestamps};
 
-/// Functions that take one text, or a text and something else.
-const OF_TEXT: [&str; 10] = [
+/// Functions whose first argument is a string.
+const STRING_ARG_FUNCTIONS: [&str; 10] = [
     "cidr",
     "ip",
     "isCIDR",
@@ -26,27 +27,32 @@ const OF_TEXT: [&str; 10] = [
     "url",
 ];
 
-/// What does not fit together: a text and a number that are added up, a field that a request has not.
-pub(super) fn mismatch(tree: &IdedExpr, own: &Own) -> Option<String> {
-    find(tree, Scope { own, bound: &[] }, false)
+/// Returns the first type error, such as adding a string to a number or selecting an undefined field.
+pub(super) fn find_type_error(tree: &IdedExpr, variables: &VariableTypes) -> Option<String> {
+    find_in_scope(tree, TypeScope { variables, bound: &[] }, false)
 }
 
-/// `is_free`: within `format`, whose list may hold anything.
-fn find(tree: &IdedExpr, own: Scope<'_>, is_free: bool) -> Option<String> {
-    let inner = |trees: &[&IdedExpr]| trees.iter().find_map(|tree| find(tree, own, is_free));
+/// `allow_mixed` is set inside `format`, whose list may mix types.
+fn find_in_scope(tree: &IdedExpr, scope: TypeScope<'_>, allow_mixed: bool) -> Option<String> {
+    let inner =
+        |trees: &[&IdedExpr]| trees.iter().find_map(|tree| find_in_scope(tree, scope, allow_mixed));
     match &tree.expr {
         Expr::Select(select) => {
             let name = &select.field;
-            let known = own.variable(select);
-            if known.unwrap_or_else(|| field(within(&select.operand, own), name)).is_err() {
+            let resolved = scope.variable_type(select);
+            if resolved
+                .unwrap_or_else(|| field_type(infer_in_scope(&select.operand, scope), name))
+                .is_err()
+            {
                 return Some(format!("undefined field '{name}'"));
             }
             inner(&[&select.operand])
         }
         Expr::List(list) => {
-            let found = list.elements.iter().find_map(|tree| find(tree, own, is_free));
-            let must_fit = !is_free && list.optional_indices.is_empty();
-            found.or_else(|| odd_one(&list.elements, own).filter(|_| must_fit))
+            let error =
+                list.elements.iter().find_map(|tree| find_in_scope(tree, scope, allow_mixed));
+            let strict = !allow_mixed && list.optional_indices.is_empty();
+            error.or_else(|| check_homogeneous(&list.elements, scope).filter(|_| strict))
         }
         Expr::Map(map) => {
             let (mut keys, mut values) = (Vec::new(), Vec::new());
@@ -55,125 +61,135 @@ fn find(tree: &IdedExpr, own: Scope<'_>, is_free: bool) -> Option<String> {
                     EntryExpr::MapEntry(entry) => {
                         keys.push(&entry.key);
                         values.extend((!entry.optional).then_some(&entry.value));
-                        if let Some(why) = inner(&[&entry.key, &entry.value]) {
-                            return Some(why);
+                        if let Some(error) = inner(&[&entry.key, &entry.value]) {
+                            return Some(error);
                         }
                     }
                     EntryExpr::StructField(field) => {
-                        if let Some(why) = inner(&[&field.value]) {
-                            return Some(why);
+                        if let Some(error) = inner(&[&field.value]) {
+                            return Some(error);
                         }
                     }
                 }
             }
-            let odd = odd_one(keys, own);
-            odd.or_else(|| odd_one(values, own)).filter(|_| !is_free)
+            let error = check_homogeneous(keys, scope);
+            error.or_else(|| check_homogeneous(values, scope)).filter(|_| !allow_mixed)
         }
-        Expr::Comprehension(walk) => {
-            let names = [walk.iter_var.as_str(), walk.accu_var.as_str()];
-            let bound = [own.bound, &names[..]].concat();
-            let step = || find(&walk.loop_step, Scope { bound: &bound, ..own }, is_free);
-            inner(&[&walk.iter_range]).or_else(step)
+        Expr::Comprehension(fold) => {
+            let names = [fold.iter_var.as_str(), fold.accu_var.as_str()];
+            let bound = [scope.bound, &names[..]].concat();
+            let step = || {
+                find_in_scope(&fold.loop_step, TypeScope { bound: &bound, ..scope }, allow_mixed)
+            };
+            inner(&[&fold.iter_range]).or_else(step)
         }
         Expr::Call(call) => {
-            let is_free = is_free || call.func_name == "format";
-            let bound = [own.bound, &brought(call)[..]].concat();
-            let args = Scope { bound: &bound, ..own };
-            let target = call.target.as_deref().and_then(|tree| find(tree, own, is_free));
-            let found =
-                target.or_else(|| call.args.iter().find_map(|tree| find(tree, args, is_free)));
-            found
-                .or_else(|| unlike(call, own))
-                .or_else(|| ill_suited(call, own))
-                .or_else(|| meaningless(call))
+            let allow_mixed = allow_mixed || call.func_name == "format";
+            let bound = [scope.bound, &bound_variables(call)[..]].concat();
+            let args = TypeScope { bound: &bound, ..scope };
+            let target =
+                call.target.as_deref().and_then(|tree| find_in_scope(tree, scope, allow_mixed));
+            let error = target.or_else(|| {
+                call.args.iter().find_map(|tree| find_in_scope(tree, args, allow_mixed))
+            });
+            error
+                .or_else(|| check_operand_types(call, scope))
+                .or_else(|| check_argument_types(call, scope))
+                .or_else(|| check_literal_argument(call))
         }
         Expr::Unspecified | Expr::Ident(_) | Expr::Literal(_) | Expr::Struct(_) => None,
     }
 }
 
-/// What a macro that the parser leaves as it is calls the items of its loop.
-fn brought(call: &CallExpr) -> Vec<&str> {
+/// Returns the variables bound by a macro that the parser does not expand.
+fn bound_variables(call: &CallExpr) -> Vec<&str> {
     let count = match call.func_name.as_str() {
         "optMap" | "optFlatMap" => 1,
-        _ => comprehensions::names(call).unwrap_or(0),
+        _ => comprehensions::variable_count(call).unwrap_or(0),
     };
-    call.args.iter().take(count).filter_map(named).collect()
+    call.args.iter().take(count).filter_map(as_identifier).collect()
 }
 
-/// The first item whose type is not that of the first one.
+/// Reports the first element whose type differs from that of the first element.
 ///
-/// Simplified: beside one whose type is known only later, anything may stand.
-fn odd_one<'a>(trees: impl IntoIterator<Item = &'a IdedExpr>, own: Scope<'_>) -> Option<String> {
-    let mut kinds =
-        trees.into_iter().filter_map(|tree| within(tree, own)).filter(|own| is_plain(own));
+/// Simplified: elements whose type is only known at run time are ignored.
+fn check_homogeneous<'a>(
+    trees: impl IntoIterator<Item = &'a IdedExpr>,
+    scope: TypeScope<'_>,
+) -> Option<String> {
+    let mut kinds = trees
+        .into_iter()
+        .filter_map(|tree| infer_in_scope(tree, scope))
+        .filter(|kind| is_basic_type(kind));
     let first = kinds.next()?;
-    let other = kinds.find(|kind| !are_alike(first, kind))?;
+    let other = kinds.find(|kind| !are_compatible(first, kind))?;
     Some(format!("expected type '{first}' but found '{other}'"))
 }
 
-/// Two operands of different types, where the operator wants one.
-fn unlike(call: &CallExpr, own: Scope<'_>) -> Option<String> {
+/// Reports a binary operator whose operand types are incompatible.
+fn check_operand_types(call: &CallExpr, scope: TypeScope<'_>) -> Option<String> {
     let name = call.func_name.as_str();
     let [a, b] = call.args.as_slice() else { return None };
-    let (a, b) = (within(a, own)?, within(b, own)?);
-    let refused =
+    let (a, b) = (infer_in_scope(a, scope)?, infer_in_scope(b, scope)?);
+    let no_overload =
         || Some(format!("found no matching overload for '{name}' applied to '({a}, {b})'"));
     if name == operators::INDEX {
-        let is_place = ["double", "dyn", "int", "uint"].contains(&b);
-        return if a.starts_with("list") && !is_place { refused() } else { None };
+        let is_index = ["double", "dyn", "int", "uint"].contains(&b);
+        return if a.starts_with("list") && !is_index { no_overload() } else { None };
     }
     // Numbers of different types compare with each other.
-    let is_number = |own: &str| ["double", "int", "uint"].contains(&own);
+    let is_number = |kind: &str| ["double", "int", "uint"].contains(&kind);
     let is_ordered = COMPARISONS[2..].contains(&name);
-    let is_wanted = COMPARISONS.contains(&name) || ARITHMETIC.contains(&name);
-    let fits = are_alike(a, b) || is_ordered && is_number(a) && is_number(b);
-    if is_wanted && is_plain(a) && is_plain(b) && !fits { refused() } else { None }
+    let is_checked = COMPARISONS.contains(&name) || ARITHMETIC.contains(&name);
+    let valid = are_compatible(a, b) || is_ordered && is_number(a) && is_number(b);
+    if is_checked && is_basic_type(a) && is_basic_type(b) && !valid { no_overload() } else { None }
 }
 
-/// A function that is not for values of such a type.
-fn ill_suited(call: &CallExpr, own: Scope<'_>) -> Option<String> {
-    if spelled_out(call).is_some() {
+/// Reports a call that has no overload for its argument types.
+fn check_argument_types(call: &CallExpr, scope: TypeScope<'_>) -> Option<String> {
+    if qualified_function_name(call).is_some() {
         return None;
     }
     let name = call.func_name.as_str();
-    let refused =
-        |what: String| Some(format!("found no matching overload for '{name}' applied to '{what}'"));
-    let Some(target) = &call.target else {
-        let first = within(call.args.first()?, own)?;
-        let fits = !OF_TEXT.contains(&name) || ["dyn", "string"].contains(&first);
-        let all: Vec<&str> =
-            call.args.iter().map(|tree| within(tree, own).unwrap_or("dyn")).collect();
-        return if fits { None } else { refused(format!("({})", all.join(", "))) };
+    let no_overload = |signature: String| {
+        Some(format!("found no matching overload for '{name}' applied to '{signature}'"))
     };
-    let list: Type = within(target, own).filter(|own| own.starts_with("list("));
-    let inner = list.and_then(item)?;
-    let adds_up = ["double", "dyn", "google.protobuf.Duration", "int", "uint"].contains(&inner);
+    let Some(target) = &call.target else {
+        let first = infer_in_scope(call.args.first()?, scope)?;
+        let valid = !STRING_ARG_FUNCTIONS.contains(&name) || ["dyn", "string"].contains(&first);
+        let types: Vec<&str> =
+            call.args.iter().map(|tree| infer_in_scope(tree, scope).unwrap_or("dyn")).collect();
+        return if valid { None } else { no_overload(format!("({})", types.join(", "))) };
+    };
+    let list: InferredType = infer_in_scope(target, scope).filter(|kind| kind.starts_with("list("));
+    let inner = list.and_then(element_type)?;
+    let is_summable = ["double", "dyn", "google.protobuf.Duration", "int", "uint"].contains(&inner);
     let has_order = !inner.contains('(');
-    let fits = match name {
-        "sum" => adds_up,
+    let valid = match name {
+        "sum" => is_summable,
         "isSorted" | "max" | "min" => has_order,
         _ => true,
     };
-    if fits { None } else { refused(format!("{}.()", list.unwrap_or("list"))) }
+    if valid { None } else { no_overload(format!("{}.()", list.unwrap_or("list"))) }
 }
 
-/// A text that the function could never read.
-pub(super) fn meaningless(call: &CallExpr) -> Option<String> {
+/// Reports a literal that is not a valid duration, timestamp or regular expression.
+pub(super) fn check_literal_argument(call: &CallExpr) -> Option<String> {
     let name = call.func_name.as_str();
     let Expr::Literal(literal) = &call.args.first()?.expr else { return None };
     if let LiteralValue::Int(seconds) = literal {
-        let is_moment = name != "timestamp" || timestamps::is_second(*seconds.inner());
-        return (!is_moment).then(|| format!("invalid {name} argument"));
+        let is_valid = name != "timestamp" || timestamps::is_in_timestamp_range(*seconds.inner());
+        return (!is_valid).then(|| format!("invalid {name} argument"));
     }
     let LiteralValue::String(text) = literal else { return None };
     let text = text.inner();
-    let is_good = match name {
+    let is_valid = match name {
         "duration" => timestamps::is_duration(text),
-        "timestamp" => timestamps::is_moment(text),
-        "matches" | "find" | "findAll" => match pattern(text) {
-            Err(why) if !is_beyond(&why) => {
+        "timestamp" => timestamps::is_timestamp(text),
+        "matches" | "find" | "findAll" => match compile_regex(text) {
+            Err(error) if !is_unsimulated_regex_error(&error) => {
                 if name != "matches" {
-                    return Some(format!("program instantiation failed: {why}"));
+                    return Some(format!("program instantiation failed: {error}"));
                 }
                 false
             }
@@ -181,7 +197,7 @@ pub(super) fn meaningless(call: &CallExpr) -> Option<String> {
         },
         _ => true,
     };
-    (!is_good).then(|| format!("invalid {name} argument"))
+    (!is_valid).then(|| format!("invalid {name} argument"))
 }
 
 #[cfg(test)]
@@ -190,8 +206,8 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_loop_may_call_its_items_as_it_likes() {
-        for (text, is_wrong) in [
+    fn loop_variables_shadow_builtin_variables() {
+        for (text, has_error) in [
             ("object.a.all(request, request.cpu > 0)", false),
             ("object.a.all(variables, variables.b == 1 && variables.c)", false),
             ("object.a.map(namespaceObject, namespaceObject.b + 1).size() > 0", false),
@@ -202,8 +218,8 @@ mod tests {
             ("object.a.all(x, variables.b == x)", true),
         ] {
             let expression = Expression::read(text).expect(text);
-            let found = expression.mismatch(&Own::new());
-            assert_eq!(found.is_some(), is_wrong, "{text}: {found:?}");
+            let error = expression.mismatch(&VariableTypes::new());
+            assert_eq!(error.is_some(), has_error, "{text}: {error:?}");
         }
     }
 }

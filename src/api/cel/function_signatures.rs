@@ -1,19 +1,19 @@
 //! The signatures of functions and operators: `(list(A)) -> int` is called as `size(x)`, and
 //! `list(A).() -> int` as `x.size()`. `A` and `B` stand for any type, the same one within a line.
 //!
-//! Simplified: the functions of `authorizer` are not listed; what they give counts as `dyn`.
+//! Simplified: the `authorizer` functions are not listed, and their result type is `dyn`.
 //! Source: google/cel-go:common/stdlib/standard.go, cel/library.go, ext/{lists,sets,strings}.go;
 //! kubernetes/apiserver:pkg/cel/library.
 
 use std::sync::Arc;
 
 use super::named_formats;
-use super::types::{CelType, Found};
+use super::types::{CelType, TypeBindings};
 
-/// The signatures of one function: its overloads.
-type Ways = &'static [&'static str];
+/// The signatures of one function.
+type Overloads = &'static [&'static str];
 
-const ORDER: Ways = &[
+const ORDERING: Overloads = &[
     "(bool, bool) -> bool",
     "(int, int) -> bool",
     "(int, double) -> bool",
@@ -29,8 +29,9 @@ const ORDER: Ways = &[
     "(timestamp, timestamp) -> bool",
     "(duration, duration) -> bool",
 ];
-const PRODUCT: Ways = &["(double, double) -> double", "(int, int) -> int", "(uint, uint) -> uint"];
-const UTMOST: Ways = &[
+const MUL_DIV: Overloads =
+    &["(double, double) -> double", "(int, int) -> int", "(uint, uint) -> uint"];
+const MIN_MAX: Overloads = &[
     "list(int).() -> int",
     "list(uint).() -> uint",
     "list(double).() -> double",
@@ -40,7 +41,7 @@ const UTMOST: Ways = &[
     "list(string).() -> string",
     "list(bytes).() -> bytes",
 ];
-const SIZE: Ways = &[
+const SIZE: Overloads = &[
     "(bytes) -> int",
     "bytes.() -> int",
     "(list(A)) -> int",
@@ -50,34 +51,35 @@ const SIZE: Ways = &[
     "(string) -> int",
     "string.() -> int",
 ];
-const DATE: Ways = &["timestamp.() -> int", "timestamp.(string) -> int"];
-const CLOCK: Ways = &["timestamp.() -> int", "timestamp.(string) -> int", "duration.() -> int"];
-const IS_TEXT: Ways = &["(string) -> bool"];
-const IN_TEXT: Ways = &["string.(string) -> bool"];
-const OF_TEXT: Ways = &["string.() -> string"];
-const PLACE: Ways =
+const DATE_GETTER: Overloads = &["timestamp.() -> int", "timestamp.(string) -> int"];
+const TIME_GETTER: Overloads =
+    &["timestamp.() -> int", "timestamp.(string) -> int", "duration.() -> int"];
+const STRING_CHECK: Overloads = &["(string) -> bool"];
+const SUBSTRING_CHECK: Overloads = &["string.(string) -> bool"];
+const STRING_TRANSFORM: Overloads = &["string.() -> string"];
+const INDEX_OF: Overloads =
     &["string.(string) -> int", "string.(string, int) -> int", "list(A).(A) -> int"];
-const OF_URL: Ways = &["kubernetes.URL.() -> string"];
-const OF_IP: Ways = &["net.IP.() -> bool"];
-const OF_VERSION: Ways = &["kubernetes.Semver.() -> int"];
-const SETS: Ways = &["(list(A), list(A)) -> bool"];
-const COMPARED: Ways = &[
+const URL_GETTER: Overloads = &["kubernetes.URL.() -> string"];
+const IP_CHECK: Overloads = &["net.IP.() -> bool"];
+const SEMVER_GETTER: Overloads = &["kubernetes.Semver.() -> int"];
+const SETS: Overloads = &["(list(A), list(A)) -> bool"];
+const COMPARE_METHOD: Overloads = &[
     "kubernetes.Quantity.(kubernetes.Quantity) -> bool",
     "kubernetes.Semver.(kubernetes.Semver) -> bool",
 ];
-const CALCULATED: Ways = &[
+const QUANTITY_ARITHMETIC: Overloads = &[
     "kubernetes.Quantity.(kubernetes.Quantity) -> kubernetes.Quantity",
     "kubernetes.Quantity.(int) -> kubernetes.Quantity",
 ];
 
 /// Operators, by the names that the parser gives them.
-const OPERATORS: &[(&str, Ways)] = &[
+const OPERATORS: &[(&str, Overloads)] = &[
     ("_==_", &["(A, A) -> bool"]),
     ("_!=_", &["(A, A) -> bool"]),
-    ("_<_", ORDER),
-    ("_<=_", ORDER),
-    ("_>_", ORDER),
-    ("_>=_", ORDER),
+    ("_<_", ORDERING),
+    ("_<=_", ORDERING),
+    ("_>_", ORDERING),
+    ("_>=_", ORDERING),
     (
         "_+_",
         &[
@@ -103,8 +105,8 @@ const OPERATORS: &[(&str, Ways)] = &[
             "(uint, uint) -> uint",
         ],
     ),
-    ("_*_", PRODUCT),
-    ("_/_", PRODUCT),
+    ("_*_", MUL_DIV),
+    ("_/_", MUL_DIV),
     ("_%_", &["(int, int) -> int", "(uint, uint) -> uint"]),
     ("-_", &["(double) -> double", "(int) -> int"]),
     ("!_", &["(bool) -> bool"]),
@@ -132,8 +134,8 @@ const OPERATORS: &[(&str, Ways)] = &[
 ];
 
 /// Functions and methods, by name.
-const FUNCTIONS: &[(&str, Ways)] = &[
-    ("add", CALCULATED),
+const FUNCTIONS: &[(&str, Overloads)] = &[
+    ("add", QUANTITY_ARITHMETIC),
     ("asApproximateFloat", &["kubernetes.Quantity.() -> double"]),
     ("asInteger", &["kubernetes.Quantity.() -> int"]),
     ("bool", &["(bool) -> bool", "(string) -> bool"]),
@@ -147,7 +149,7 @@ const FUNCTIONS: &[(&str, Ways)] = &[
             "kubernetes.Semver.(kubernetes.Semver) -> int",
         ],
     ),
-    ("contains", IN_TEXT),
+    ("contains", SUBSTRING_CHECK),
     ("containsCIDR", &["net.CIDR.(string) -> bool", "net.CIDR.(net.CIDR) -> bool"]),
     ("containsIP", &["net.CIDR.(string) -> bool", "net.CIDR.(net.IP) -> bool"]),
     ("distinct", &["list(A).() -> list(A)"]),
@@ -157,7 +159,7 @@ const FUNCTIONS: &[(&str, Ways)] = &[
     ),
     ("duration", &["(duration) -> duration", "(string) -> duration"]),
     ("dyn", &["(A) -> dyn"]),
-    ("endsWith", IN_TEXT),
+    ("endsWith", SUBSTRING_CHECK),
     ("family", &["net.IP.() -> int"]),
     ("find", &["string.(string) -> string"]),
     ("findAll", &["string.(string) -> list(string)", "string.(string, int) -> list(string)"]),
@@ -165,24 +167,24 @@ const FUNCTIONS: &[(&str, Ways)] = &[
     ("flatten", &["list(list(A)).() -> list(A)", "list(dyn).(int) -> list(dyn)"]),
     ("format", &["string.(list(dyn)) -> string"]),
     ("format.named", &["(string) -> optional_type(kubernetes.NamedFormat)"]),
-    ("getDate", DATE),
-    ("getDayOfMonth", DATE),
-    ("getDayOfWeek", DATE),
-    ("getDayOfYear", DATE),
-    ("getEscapedPath", OF_URL),
-    ("getFullYear", DATE),
-    ("getHost", OF_URL),
-    ("getHostname", OF_URL),
-    ("getHours", CLOCK),
-    ("getMilliseconds", CLOCK),
-    ("getMinutes", CLOCK),
-    ("getMonth", DATE),
-    ("getPort", OF_URL),
+    ("getDate", DATE_GETTER),
+    ("getDayOfMonth", DATE_GETTER),
+    ("getDayOfWeek", DATE_GETTER),
+    ("getDayOfYear", DATE_GETTER),
+    ("getEscapedPath", URL_GETTER),
+    ("getFullYear", DATE_GETTER),
+    ("getHost", URL_GETTER),
+    ("getHostname", URL_GETTER),
+    ("getHours", TIME_GETTER),
+    ("getMilliseconds", TIME_GETTER),
+    ("getMinutes", TIME_GETTER),
+    ("getMonth", DATE_GETTER),
+    ("getPort", URL_GETTER),
     ("getQuery", &["kubernetes.URL.() -> map(string, list(string))"]),
-    ("getScheme", OF_URL),
-    ("getSeconds", CLOCK),
+    ("getScheme", URL_GETTER),
+    ("getSeconds", TIME_GETTER),
     ("hasValue", &["optional_type(A).() -> bool"]),
-    ("indexOf", PLACE),
+    ("indexOf", INDEX_OF),
     (
         "int",
         &[
@@ -195,17 +197,17 @@ const FUNCTIONS: &[(&str, Ways)] = &[
         ],
     ),
     ("ip", &["(string) -> net.IP", "net.CIDR.() -> net.IP"]),
-    ("ip.isCanonical", IS_TEXT),
-    ("isCIDR", IS_TEXT),
-    ("isGlobalUnicast", OF_IP),
-    ("isGreaterThan", COMPARED),
-    ("isIP", IS_TEXT),
+    ("ip.isCanonical", STRING_CHECK),
+    ("isCIDR", STRING_CHECK),
+    ("isGlobalUnicast", IP_CHECK),
+    ("isGreaterThan", COMPARE_METHOD),
+    ("isIP", STRING_CHECK),
     ("isInteger", &["kubernetes.Quantity.() -> bool"]),
-    ("isLessThan", COMPARED),
-    ("isLinkLocalMulticast", OF_IP),
-    ("isLinkLocalUnicast", OF_IP),
-    ("isLoopback", OF_IP),
-    ("isQuantity", IS_TEXT),
+    ("isLessThan", COMPARE_METHOD),
+    ("isLinkLocalMulticast", IP_CHECK),
+    ("isLinkLocalUnicast", IP_CHECK),
+    ("isLoopback", IP_CHECK),
+    ("isQuantity", STRING_CHECK),
     ("isSemver", &["(string) -> bool", "(string, bool) -> bool"]),
     (
         "isSorted",
@@ -220,27 +222,27 @@ const FUNCTIONS: &[(&str, Ways)] = &[
             "list(bytes).() -> bool",
         ],
     ),
-    ("isURL", IS_TEXT),
-    ("isUnspecified", OF_IP),
+    ("isURL", STRING_CHECK),
+    ("isUnspecified", IP_CHECK),
     ("join", &["list(string).() -> string", "list(string).(string) -> string"]),
     ("jsonpatch.escapeKey", &["(string) -> string"]),
     ("last", &["list(A).() -> optional_type(A)"]),
-    ("lastIndexOf", PLACE),
+    ("lastIndexOf", INDEX_OF),
     ("lists.range", &["(int) -> list(int)"]),
-    ("lowerAscii", OF_TEXT),
-    ("major", OF_VERSION),
+    ("lowerAscii", STRING_TRANSFORM),
+    ("major", SEMVER_GETTER),
     ("masked", &["net.CIDR.() -> net.CIDR"]),
     ("matches", &["(string, string) -> bool", "string.(string) -> bool"]),
-    ("max", UTMOST),
-    ("min", UTMOST),
-    ("minor", OF_VERSION),
+    ("max", MIN_MAX),
+    ("min", MIN_MAX),
+    ("minor", SEMVER_GETTER),
     ("optional.none", &["() -> optional_type(A)"]),
     ("optional.of", &["(A) -> optional_type(A)"]),
     ("optional.ofNonZeroValue", &["(A) -> optional_type(A)"]),
     ("optional.unwrap", &["(list(optional_type(A))) -> list(A)"]),
     ("or", &["optional_type(A).(optional_type(A)) -> optional_type(A)"]),
     ("orValue", &["optional_type(A).(A) -> A"]),
-    ("patch", OF_VERSION),
+    ("patch", SEMVER_GETTER),
     ("prefixLength", &["net.CIDR.() -> int"]),
     ("quantity", &["(string) -> kubernetes.Quantity"]),
     ("replace", &["string.(string, string) -> string", "string.(string, string, int) -> string"]),
@@ -254,7 +256,7 @@ const FUNCTIONS: &[(&str, Ways)] = &[
     ("slice", &["list(A).(int, int) -> list(A)"]),
     ("sort", &["list(A).() -> list(A)"]),
     ("split", &["string.(string) -> list(string)", "string.(string, int) -> list(string)"]),
-    ("startsWith", IN_TEXT),
+    ("startsWith", SUBSTRING_CHECK),
     (
         "string",
         &[
@@ -271,7 +273,7 @@ const FUNCTIONS: &[(&str, Ways)] = &[
         ],
     ),
     ("strings.quote", &["(string) -> string"]),
-    ("sub", CALCULATED),
+    ("sub", QUANTITY_ARITHMETIC),
     ("substring", &["string.(int) -> string", "string.(int, int) -> string"]),
     (
         "sum",
@@ -283,80 +285,81 @@ const FUNCTIONS: &[(&str, Ways)] = &[
         ],
     ),
     ("timestamp", &["(timestamp) -> timestamp", "(int) -> timestamp", "(string) -> timestamp"]),
-    ("trim", OF_TEXT),
+    ("trim", STRING_TRANSFORM),
     ("type", &["(A) -> type"]),
     ("uint", &["(uint) -> uint", "(double) -> uint", "(int) -> uint", "(string) -> uint"]),
     ("unwrapOpt", &["list(optional_type(A)).() -> list(A)"]),
-    ("upperAscii", OF_TEXT),
+    ("upperAscii", STRING_TRANSFORM),
     ("url", &["(string) -> kubernetes.URL"]),
     ("validate", &["kubernetes.NamedFormat.(string) -> optional_type(list(string))"]),
     ("value", &["optional_type(A).() -> A"]),
 ];
 
-/// The signatures of a function or operator; none when it is not listed.
-pub(super) fn ways(name: &str) -> Option<Ways> {
-    let found = OPERATORS.iter().chain(FUNCTIONS).find(|(own, _)| *own == name);
-    let format = || named_formats::named(name).map(|_| &["() -> kubernetes.NamedFormat"][..]);
-    found.map(|(_, ways)| *ways).or_else(format)
+/// Returns the signatures of a function or operator, if it is listed.
+pub(super) fn find_overloads(name: &str) -> Option<Overloads> {
+    let found = OPERATORS.iter().chain(FUNCTIONS).find(|(function, _)| *function == name);
+    let format =
+        || named_formats::format_for_function(name).map(|_| &["() -> kubernetes.NamedFormat"][..]);
+    found.map(|(_, overloads)| *overloads).or_else(format)
 }
 
-/// One signature, read.
-pub(super) struct Way<F> {
+/// A parsed function signature.
+pub(super) struct Overload<F> {
     pub(super) is_method: bool,
-    /// The target of a method is the first.
-    pub(super) takes: Vec<CelType<F>>,
-    pub(super) gives: CelType<F>,
+    /// For a method, the first parameter is the receiver.
+    pub(super) params: Vec<CelType<F>>,
+    pub(super) result: CelType<F>,
 }
 
-impl<F: Copy + PartialEq> Way<F> {
-    /// Reads a line of the lists above.
-    pub(super) fn read(line: &'static str, found: &mut Found<F>) -> Way<F> {
-        let open = [found.open(), found.open()];
-        let (takes, gives) = line.split_once(" -> ").unwrap_or((line, "dyn"));
-        let (target, args) = match takes.split_once(".(") {
+impl<F: Copy + PartialEq> Overload<F> {
+    /// Parses an entry of the tables above.
+    pub(super) fn parse(line: &'static str, bindings: &mut TypeBindings<F>) -> Overload<F> {
+        let vars = [bindings.new_variable(), bindings.new_variable()];
+        let (params, result) = line.split_once(" -> ").unwrap_or((line, "dyn"));
+        let (target, args) = match params.split_once(".(") {
             Some((target, args)) => (Some(target), args),
-            None => (None, takes.strip_prefix('(').unwrap_or(takes)),
+            None => (None, params.strip_prefix('(').unwrap_or(params)),
         };
-        let args = parts(args.strip_suffix(')').unwrap_or(args));
-        let takes = target.into_iter().chain(args).map(|own| named(own, &open)).collect();
-        Way { is_method: target.is_some(), takes, gives: named(gives, &open) }
+        let args = split_type_list(args.strip_suffix(')').unwrap_or(args));
+        let params = target.into_iter().chain(args).map(|part| parse_type(part, &vars)).collect();
+        Overload { is_method: target.is_some(), params, result: parse_type(result, &vars) }
     }
 }
 
-/// What stands between commas that are not in brackets.
-fn parts(text: &'static str) -> Vec<&'static str> {
-    let (mut all, mut depth, mut start) = (Vec::new(), 0, 0);
-    for (place, letter) in text.char_indices() {
-        match letter {
+/// Splits at commas outside of parentheses.
+fn split_type_list(text: &'static str) -> Vec<&'static str> {
+    let (mut parts, mut depth, mut start) = (Vec::new(), 0, 0);
+    for (index, ch) in text.char_indices() {
+        match ch {
             '(' => depth += 1,
             ')' => depth -= 1,
             ',' if depth == 0 => {
-                all.push(text[start..place].trim());
-                start = place + 1;
+                parts.push(text[start..index].trim());
+                start = index + 1;
             }
             _ => {}
         }
     }
-    all.push(text[start..].trim());
-    all.retain(|own| !own.is_empty());
-    all
+    parts.push(text[start..].trim());
+    parts.retain(|part| !part.is_empty());
+    parts
 }
 
-fn named<F: Copy + PartialEq>(text: &'static str, open: &[CelType<F>; 2]) -> CelType<F> {
+fn parse_type<F: Copy + PartialEq>(text: &'static str, vars: &[CelType<F>; 2]) -> CelType<F> {
     match text {
-        "A" => return open[0].clone(),
-        "B" => return open[1].clone(),
+        "A" => return vars[0].clone(),
+        "B" => return vars[1].clone(),
         "dyn" => return CelType::Dyn,
         "type" => return CelType::Type,
         _ => {}
     }
-    let Some((outer, inner)) = text.strip_suffix(')').and_then(|own| own.split_once('(')) else {
+    let Some((outer, inner)) = text.strip_suffix(')').and_then(|part| part.split_once('(')) else {
         return CelType::Plain(text);
     };
-    let mut inner = parts(inner).into_iter().map(|own| Arc::new(named(own, open)));
+    let mut inner = split_type_list(inner).into_iter().map(|part| Arc::new(parse_type(part, vars)));
     match (outer, inner.next(), inner.next()) {
         ("list", Some(item), None) => CelType::List(item),
-        ("optional_type", Some(own), None) => CelType::Optional(own),
+        ("optional_type", Some(value), None) => CelType::Optional(value),
         ("map", Some(key), Some(value)) => CelType::Map(key, value),
         _ => CelType::Dyn,
     }
@@ -367,17 +370,17 @@ mod tests {
     use super::*;
 
     #[test]
-    fn every_line_can_be_read() {
-        for (name, ways) in OPERATORS.iter().chain(FUNCTIONS) {
-            for line in *ways {
-                let mut found = Found::<()>::new();
-                let way = Way::read(line, &mut found);
-                let takes: Vec<String> = way.takes.iter().map(ToString::to_string).collect();
-                let (target, args) = takes.split_at(usize::from(way.is_method));
-                let target: String = target.iter().map(|own| format!("{own}.")).collect();
-                let said = format!("{target}({}) -> {}", args.join(", "), way.gives);
-                // What is open is shown as `dyn`.
-                assert_eq!(said, line.replace(['A', 'B'], "dyn"), "{name}");
+    fn every_signature_round_trips() {
+        for (name, overloads) in OPERATORS.iter().chain(FUNCTIONS) {
+            for line in *overloads {
+                let mut bindings = TypeBindings::<()>::new();
+                let overload = Overload::parse(line, &mut bindings);
+                let params: Vec<String> = overload.params.iter().map(ToString::to_string).collect();
+                let (target, args) = params.split_at(usize::from(overload.is_method));
+                let target: String = target.iter().map(|ty| format!("{ty}.")).collect();
+                let formatted = format!("{target}({}) -> {}", args.join(", "), overload.result);
+                // Unbound type variables are printed as `dyn`.
+                assert_eq!(formatted, line.replace(['A', 'B'], "dyn"), "{name}");
             }
         }
     }

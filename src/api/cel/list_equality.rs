@@ -7,99 +7,102 @@
 use std::ops::Deref;
 use std::sync::Arc;
 
-use super::value::{Key, Value};
+use super::value::{MapKey, Value};
 
-/// What tells the items of a list apart, by its `x-kubernetes-list-type`.
+/// How list items are identified, according to `x-kubernetes-list-type`.
 #[derive(Clone, Debug, Default)]
-pub enum Order {
-    /// `atomic`, or no type: their places.
+pub enum ListSemantics {
+    /// `atomic` or unset: items are identified by index.
     #[default]
     Listed,
-    /// `set`: their values.
+    /// `set`: items are identified by value.
     Set,
-    /// `map`: the values of these fields, its `x-kubernetes-list-map-keys`.
-    Keyed(Arc<[Key]>),
+    /// `map`: items are identified by the fields in `x-kubernetes-list-map-keys`.
+    Keyed(Arc<[MapKey]>),
 }
 
 /// The items of a list.
 #[derive(Clone, Debug)]
-pub struct Items {
-    all: Vec<Value>,
-    order: Order,
+pub struct ListValue {
+    items: Vec<Value>,
+    order: ListSemantics,
 }
 
-impl Deref for Items {
+impl Deref for ListValue {
     type Target = [Value];
 
     fn deref(&self) -> &[Value] {
-        &self.all
+        &self.items
     }
 }
 
-/// What tells an item apart: its value, or the values of its fields that are keys.
-type Mark = Vec<Option<String>>;
+/// The identity of an item: its value, or the values of its key fields.
+type ItemKey = Vec<Option<String>>;
 
-/// A value as a text that can be compared; none for lists, maps and optional values.
-fn single(own: &Value) -> Option<String> {
-    let has_parts = matches!(own, Value::List(_) | Value::Map(_) | Value::Optional(_));
-    (!has_parts).then(|| format!("{own:?}"))
+/// Returns a comparable string for a scalar, or `None` for lists, maps and optionals.
+fn scalar_key(value: &Value) -> Option<String> {
+    let has_parts = matches!(value, Value::List(_) | Value::Map(_) | Value::Optional(_));
+    (!has_parts).then(|| format!("{value:?}"))
 }
 
-impl Items {
-    pub(super) fn new(all: Vec<Value>, order: Order) -> Items {
-        Items { all, order }
+impl ListValue {
+    pub(super) fn new(items: Vec<Value>, order: ListSemantics) -> ListValue {
+        ListValue { items, order }
     }
 
-    /// What tells one item apart; none if only its place does.
-    fn mark(&self, own: &Value) -> Option<Mark> {
+    /// Returns `None` if the item is identified only by its index.
+    fn item_key(&self, value: &Value) -> Option<ItemKey> {
         match &self.order {
-            Order::Listed => None,
-            Order::Set => single(own).map(|own| vec![Some(own)]),
-            Order::Keyed(keys) => {
-                let Value::Map(fields) = own else { return None };
-                Some(keys.iter().map(|key| fields.get(key).and_then(single)).collect())
+            ListSemantics::Listed => None,
+            ListSemantics::Set => scalar_key(value).map(|value| vec![Some(value)]),
+            ListSemantics::Keyed(keys) => {
+                let Value::Map(fields) = value else { return None };
+                Some(keys.iter().map(|key| fields.get(key).and_then(scalar_key)).collect())
             }
         }
     }
 
-    /// The items of a list with their places, sorted by what tells them apart; none if only places do.
-    fn sorted<'a>(&self, all: &'a [Value]) -> Option<Vec<(Mark, usize, &'a Value)>> {
-        let mark = |(place, own): (usize, &'a Value)| Some((self.mark(own)?, place, own));
-        let mut found = all.iter().enumerate().map(mark).collect::<Option<Vec<_>>>()?;
-        found.sort_by(|a, b| a.0.cmp(&b.0));
-        Some(found)
+    /// Returns `(key, index, item)` sorted by key, or `None` if the items have no keys.
+    fn sorted_by_key<'a>(&self, items: &'a [Value]) -> Option<Vec<(ItemKey, usize, &'a Value)>> {
+        let with_key =
+            |(index, value): (usize, &'a Value)| Some((self.item_key(value)?, index, value));
+        let mut entries = items.iter().enumerate().map(with_key).collect::<Option<Vec<_>>>()?;
+        entries.sort_by(|a, b| a.0.cmp(&b.0));
+        Some(entries)
     }
 
-    /// Both lists as one. The type of the first says which items count as the same.
-    pub(super) fn with(&self, other: &Items) -> Items {
-        let mut all = self.all.clone();
-        let marks: Option<Vec<Mark>> = other.iter().map(|own| self.mark(own)).collect();
-        let Some((mut known, marks)) = self.sorted(self).zip(marks) else {
-            all.extend_from_slice(other);
-            return Items::new(all, self.order.clone());
+    /// Concatenates two lists. The list type of `self` determines which items are duplicates.
+    pub(super) fn concat(&self, other: &ListValue) -> ListValue {
+        let mut items = self.items.clone();
+        let keys: Option<Vec<ItemKey>> = other.iter().map(|value| self.item_key(value)).collect();
+        let Some((mut existing, keys)) = self.sorted_by_key(self).zip(keys) else {
+            items.extend_from_slice(other);
+            return ListValue::new(items, self.order.clone());
         };
-        for (mark, item) in marks.into_iter().zip(other.iter()) {
-            match known.binary_search_by(|own| own.0.cmp(&mark)) {
-                // What has the same keys takes the place of what was there.
-                Ok(found) => all[known[found].1] = item.clone(),
-                Err(between) => {
-                    known.insert(between, (mark, all.len(), item));
-                    all.push(item.clone());
+        for (key, item) in keys.into_iter().zip(other.iter()) {
+            match existing.binary_search_by(|entry| entry.0.cmp(&key)) {
+                // An item with the same key replaces the existing one.
+                Ok(position) => items[existing[position].1] = item.clone(),
+                Err(position) => {
+                    existing.insert(position, (key, items.len(), item));
+                    items.push(item.clone());
                 }
             }
         }
-        Items::new(all, self.order.clone())
+        ListValue::new(items, self.order.clone())
     }
 }
 
-impl PartialEq for Items {
-    /// The type of the first list decides.
-    fn eq(&self, other: &Items) -> bool {
-        let Some((own, others)) = self.sorted(self).zip(self.sorted(other)) else {
-            return self.all == other.all;
+impl PartialEq for ListValue {
+    /// Uses the list type of `self`.
+    fn eq(&self, other: &ListValue) -> bool {
+        let Some((entries, others)) = self.sorted_by_key(self).zip(self.sorted_by_key(other))
+        else {
+            return self.items == other.items;
         };
-        let mut pairs = own.iter().zip(&others);
-        own.len() == others.len() && pairs.all(|((a, _, one), (b, _, it))| a == b && one == it)
+        let mut pairs = entries.iter().zip(&others);
+        entries.len() == others.len()
+            && pairs.all(|((a, _, left), (b, _, right))| a == b && left == right)
     }
 }
 
@@ -108,19 +111,19 @@ mod tests {
     use super::*;
     use serde_json::{Value as Json, json};
 
-    fn list(json: &Json, order: &Order) -> Value {
-        let all = json.as_array().into_iter().flatten().map(Value::from).collect();
-        Value::List(Arc::new(Items::new(all, order.clone())))
+    fn list(json: &Json, order: &ListSemantics) -> Value {
+        let items = json.as_array().into_iter().flatten().map(Value::from).collect();
+        Value::List(Arc::new(ListValue::new(items, order.clone())))
     }
 
     #[test]
-    fn the_order_of_some_lists_does_not_count() {
-        let keyed = Order::Keyed([Key::Text("name".into())].into());
-        for (order, a, b, are_same) in [
-            (Order::Listed, json!([1, 2]), json!([2, 1]), false),
-            (Order::Set, json!([1, 2]), json!([2, 1]), true),
-            (Order::Set, json!([1, 2]), json!([1, 3]), false),
-            (Order::Set, json!([1, 2]), json!([1]), false),
+    fn set_and_map_lists_ignore_order_and_merge_duplicates() {
+        let keyed = ListSemantics::Keyed([MapKey::Text("name".into())].into());
+        for (order, a, b, equal) in [
+            (ListSemantics::Listed, json!([1, 2]), json!([2, 1]), false),
+            (ListSemantics::Set, json!([1, 2]), json!([2, 1]), true),
+            (ListSemantics::Set, json!([1, 2]), json!([1, 3]), false),
+            (ListSemantics::Set, json!([1, 2]), json!([1]), false),
             (
                 keyed.clone(),
                 json!([{"name": "a"}, {"name": "b"}]),
@@ -129,16 +132,16 @@ mod tests {
             ),
             (keyed.clone(), json!([{"name": "a", "b": 1}]), json!([{"name": "a", "b": 2}]), false),
         ] {
-            assert_eq!(list(&a, &order) == list(&b, &order), are_same, "{order:?}: {a} {b}");
+            assert_eq!(list(&a, &order) == list(&b, &order), equal, "{order:?}: {a} {b}");
         }
-        let sum = |order: &Order, a: &Json, b: &Json| {
+        let sum = |order: &ListSemantics, a: &Json, b: &Json| {
             let (Value::List(a), Value::List(b)) = (list(a, order), list(b, order)) else {
                 return Json::Null;
             };
-            Value::List(Arc::new(a.with(&b))).to_json()
+            Value::List(Arc::new(a.concat(&b))).to_json()
         };
-        assert_eq!(sum(&Order::Listed, &json!([1]), &json!([1, 2])), json!([1, 1, 2]));
-        assert_eq!(sum(&Order::Set, &json!([1]), &json!([1, 2])), json!([1, 2]));
+        assert_eq!(sum(&ListSemantics::Listed, &json!([1]), &json!([1, 2])), json!([1, 1, 2]));
+        assert_eq!(sum(&ListSemantics::Set, &json!([1]), &json!([1, 2])), json!([1, 2]));
         let (a, b) =
             (json!([{"name": "a", "b": 1}]), json!([{"name": "c"}, {"name": "a", "b": 2}]));
         assert_eq!(sum(&keyed, &a, &b), json!([{"name": "a", "b": 2}, {"name": "c"}]));

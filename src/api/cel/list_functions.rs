@@ -6,140 +6,147 @@ use std::cmp::Ordering;
 use std::sync::Arc;
 
 use super::comprehensions;
-use super::evaluate::{Outcome, no_overload};
-use super::functions::{ITEMS_MAX, add, too_dear};
+use super::evaluate::{EvalResult, no_overload};
+use super::functions::{MAX_LIST_LEN, add, cost_exceeded};
 use super::value::Value;
 
-/// The longest list that an expression counts up: each number costs 1.
+/// The maximum length of `lists.range`. Each element costs 1.
 const RANGE_MAX: i64 = 1_000_000;
 
-/// Calls a function about lists; none when there is none for these values.
-pub(super) fn call(name: &str, args: &[Value]) -> Option<Outcome> {
-    let place = |found: Option<usize>| {
-        Value::Int(found.and_then(|place| i64::try_from(place).ok()).unwrap_or(-1))
+/// Calls a list function. Returns `None` if no overload matches.
+pub(super) fn call(name: &str, args: &[Value]) -> Option<EvalResult> {
+    let to_index = |found: Option<usize>| {
+        Value::Int(found.and_then(|index| i64::try_from(index).ok()).unwrap_or(-1))
     };
-    let has_all = |all: &[Value], some: &[Value]| some.iter().all(|own| all.contains(own));
-    let optional = |own: Option<&Value>| Value::Optional(own.cloned().map(Arc::new));
+    let has_all =
+        |items: &[Value], subset: &[Value]| subset.iter().all(|value| items.contains(value));
+    let optional = |value: Option<&Value>| Value::Optional(value.cloned().map(Arc::new));
     Some(Ok(match (name, args) {
-        ("indexOf", [Value::List(all), own]) => place(all.iter().position(|it| it == own)),
-        ("lastIndexOf", [Value::List(all), own]) => place(all.iter().rposition(|it| it == own)),
-        ("includes", [Value::List(all), own]) => Value::Bool(all.contains(own)),
+        ("indexOf", [Value::List(items), value]) => {
+            to_index(items.iter().position(|other| other == value))
+        }
+        ("lastIndexOf", [Value::List(items), value]) => {
+            to_index(items.iter().rposition(|other| other == value))
+        }
+        ("includes", [Value::List(items), value]) => Value::Bool(items.contains(value)),
         ("includes", [a, b]) => Value::Bool(a == b),
-        ("first", [Value::List(all)]) => optional(all.first()),
-        ("last", [Value::List(all)]) => optional(all.last()),
+        ("first", [Value::List(items)]) => optional(items.first()),
+        ("last", [Value::List(items)]) => optional(items.last()),
         ("sets.contains", [Value::List(a), Value::List(b)]) => Value::Bool(has_all(a, b)),
         ("sets.intersects", [Value::List(a), Value::List(b)]) => {
-            Value::Bool(a.iter().any(|own| b.contains(own)))
+            Value::Bool(a.iter().any(|value| b.contains(value)))
         }
         ("sets.equivalent", [Value::List(a), Value::List(b)]) => {
             Value::Bool(has_all(a, b) && has_all(b, a))
         }
-        ("isSorted", [Value::List(all)]) => return Some(is_sorted(all)),
-        ("min", [Value::List(all)]) => return Some(utmost(all, "min", Ordering::Less)),
-        ("max", [Value::List(all)]) => return Some(utmost(all, "max", Ordering::Greater)),
-        ("sum", [Value::List(all)]) => return Some(sum(all)),
-        _ => return remade(name, args),
+        ("isSorted", [Value::List(items)]) => return Some(is_sorted(items)),
+        ("min", [Value::List(items)]) => return Some(min_or_max(items, "min", Ordering::Less)),
+        ("max", [Value::List(items)]) => return Some(min_or_max(items, "max", Ordering::Greater)),
+        ("sum", [Value::List(items)]) => return Some(sum(items)),
+        _ => return call_list_transform(name, args),
     }))
 }
 
-/// Functions that make a list of another one.
-fn remade(name: &str, args: &[Value]) -> Option<Outcome> {
-    let list = |all: Vec<Value>| Ok(Value::list(all));
+/// Calls a function that returns a new list.
+fn call_list_transform(name: &str, args: &[Value]) -> Option<EvalResult> {
+    let list = |items: Vec<Value>| Ok(Value::list(items));
     Some(match (name, args) {
-        ("sort", [Value::List(all)]) => {
-            comprehensions::sorted(all.iter().map(|own| (own.clone(), own.clone())).collect())
+        ("sort", [Value::List(items)]) => comprehensions::sort_by_keys(
+            items.iter().map(|value| (value.clone(), value.clone())).collect(),
+        ),
+        ("distinct", [Value::List(items)]) => {
+            let is_first = |(index, value): &(usize, &Value)| !items[..*index].contains(value);
+            list(
+                items.iter().enumerate().filter(is_first).map(|(_, value)| value.clone()).collect(),
+            )
         }
-        ("distinct", [Value::List(all)]) => {
-            let is_first = |(place, own): &(usize, &Value)| !all[..*place].contains(own);
-            list(all.iter().enumerate().filter(is_first).map(|(_, own)| own.clone()).collect())
-        }
-        ("reverse", [Value::List(all)]) => list(all.iter().rev().cloned().collect()),
-        ("flatten", [Value::List(all)]) => flattened(all, 1),
+        ("reverse", [Value::List(items)]) => list(items.iter().rev().cloned().collect()),
+        ("flatten", [Value::List(items)]) => flatten_list(items, 1),
         ("flatten", [Value::List(_), Value::Int(depth)]) if *depth < 0 => {
             Err("level must be non-negative".to_owned())
         }
-        ("flatten", [Value::List(all), Value::Int(depth)]) => flattened(all, *depth),
-        ("slice", [Value::List(all), Value::Int(from), Value::Int(to)]) => slice(all, *from, *to),
-        ("lists.range", [Value::Int(count)]) if *count > RANGE_MAX => too_dear(),
+        ("flatten", [Value::List(items), Value::Int(depth)]) => flatten_list(items, *depth),
+        ("slice", [Value::List(items), Value::Int(from), Value::Int(to)]) => {
+            slice(items, *from, *to)
+        }
+        ("lists.range", [Value::Int(count)]) if *count > RANGE_MAX => cost_exceeded(),
         ("lists.range", [Value::Int(count)]) => list((0..*count).map(Value::Int).collect()),
         _ => return None,
     })
 }
 
-/// Whether two values that stand in one list have an order.
-fn compared(a: &Value, b: &Value) -> Result<Ordering, String> {
+fn try_compare(a: &Value, b: &Value) -> Result<Ordering, String> {
     a.compare(b).map_or_else(no_overload, Ok)
 }
 
-fn is_sorted(all: &[Value]) -> Outcome {
-    for pair in all.windows(2) {
-        if compared(&pair[0], &pair[1])?.is_gt() {
+fn is_sorted(items: &[Value]) -> EvalResult {
+    for pair in items.windows(2) {
+        if try_compare(&pair[0], &pair[1])?.is_gt() {
             return Ok(Value::Bool(false));
         }
     }
     Ok(Value::Bool(true))
 }
 
-fn utmost(all: &[Value], name: &str, wanted: Ordering) -> Outcome {
-    let Some((mut best, rest)) = all.split_first() else {
+fn min_or_max(items: &[Value], name: &str, order: Ordering) -> EvalResult {
+    let Some((mut best, rest)) = items.split_first() else {
         return Err(format!("{name} called on empty list"));
     };
-    for own in rest {
-        if compared(own, best)? == wanted {
-            best = own;
+    for value in rest {
+        if try_compare(value, best)? == order {
+            best = value;
         }
     }
     Ok(best.clone())
 }
 
-/// Numbers and durations add up; an empty list comes to 0.
-fn sum(all: &[Value]) -> Outcome {
-    let Some((first, rest)) = all.split_first() else { return Ok(Value::Int(0)) };
+/// Sums numbers or durations. The sum of an empty list is 0.
+fn sum(items: &[Value]) -> EvalResult {
+    let Some((first, rest)) = items.split_first() else { return Ok(Value::Int(0)) };
     if !["double", "google.protobuf.Duration", "int", "uint"].contains(&first.type_name()) {
         return no_overload();
     }
-    rest.iter().try_fold(first.clone(), |sum, own| add(&sum, own))
+    rest.iter().try_fold(first.clone(), |sum, value| add(&sum, value))
 }
 
-fn slice(all: &[Value], from: i64, to: i64) -> Outcome {
-    let refused = |why: &str| Err(format!("cannot slice({from}, {to}), {why}"));
+fn slice(items: &[Value], from: i64, to: i64) -> EvalResult {
+    let fail = |reason: &str| Err(format!("cannot slice({from}, {to}), {reason}"));
     let (Ok(start), Ok(end)) = (usize::try_from(from), usize::try_from(to)) else {
-        return refused("negative indexes not supported");
+        return fail("negative indexes not supported");
     };
     if start > end {
-        return refused("start index must be less than or equal to end index");
+        return fail("start index must be less than or equal to end index");
     }
-    match all.get(start..end) {
+    match items.get(start..end) {
         Some(part) => Ok(Value::list(part.to_vec())),
-        None => refused(&format!("list is length {}", all.len())),
+        None => fail(&format!("list is length {}", items.len())),
     }
 }
 
-/// The items of inner lists in place of these.
-fn flattened(all: &[Value], depth: i64) -> Outcome {
-    let (mut flat, mut seen) = (Vec::new(), 0);
-    flatten(all, depth, &mut seen, &mut flat)?;
+fn flatten_list(items: &[Value], depth: i64) -> EvalResult {
+    let (mut flat, mut visited) = (Vec::new(), 0);
+    flatten_into(items, depth, &mut visited, &mut flat)?;
     Ok(Value::list(flat))
 }
 
-/// `seen` counts all items, since lists without any cost time, too.
-fn flatten(
-    all: &[Value],
+/// `visited` also counts nested lists, because empty ones take time too.
+fn flatten_into(
+    items: &[Value],
     depth: i64,
-    seen: &mut usize,
+    visited: &mut usize,
     flat: &mut Vec<Value>,
 ) -> Result<(), String> {
-    for own in all {
-        *seen += 1;
-        if *seen > ITEMS_MAX {
-            return too_dear();
+    for value in items {
+        *visited += 1;
+        if *visited > MAX_LIST_LEN {
+            return cost_exceeded();
         }
-        if let Value::List(inner) = own
+        if let Value::List(inner) = value
             && depth > 0
         {
-            flatten(inner, depth - 1, seen, flat)?;
+            flatten_into(inner, depth - 1, visited, flat)?;
         } else {
-            flat.push(own.clone());
+            flat.push(value.clone());
         }
     }
     Ok(())

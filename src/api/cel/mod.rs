@@ -1,8 +1,7 @@
 //! CEL, the language of admission policies: `object.spec.replicas <= 5`.
 //!
-//! The crate `cel` reads an expression into a tree. The tree is evaluated here, since that crate walks
-//! through maps in an order that the operating system draws, and a run must not depend on it; and
-//! since Kubernetes has functions of its own.
+//! The `cel` crate parses expressions, but they are evaluated here: the crate iterates over maps in random
+//! order, which would break determinism, and Kubernetes adds its own functions.
 //!
 //! | file | what lives there |
 //! |---|---|
@@ -14,9 +13,9 @@
 //! | `undeclared_names` `expression_result_type` `find_type_errors` | static checks before evaluation |
 //! | `types` `function_signatures` `type_checker` | type checking when all variables are declared |
 //!
-//! Simplified: in the expressions of policies, types are checked only where `type_inference` can tell them, and the
-//! cost is not estimated beforehand. Patterns with classes of Unicode (`\p{L}`) are recognised but not
-//! simulated: an expression that needs one gets no answer, see [`Expression::lacks`].
+//! Simplified: policy expressions are type-checked only where `expression_result_type` can infer the types,
+//! and their cost is not estimated. Patterns with Unicode classes (`\p{L}`) are recognised but not simulated,
+//! so such expressions have no result; see [`Expression::lacks`].
 //!
 //! Source: google/cel-spec:doc/langdef.md; kubernetes/apiserver:pkg/cel/library.
 
@@ -54,55 +53,57 @@ use ::cel::parser::Parser;
 
 use super::meta::Str;
 
-pub use authorizer_library::{Check, Decision};
-pub use cost_estimate::Sizes;
-pub use expression_result_type::{Own, Type};
-pub use list_equality::{Items, Order};
-pub(crate) use named_formats::dns1035_label_faults;
-pub use named_formats::{has_format, with_format};
+pub use authorizer_library::{AuthorizerCheck, AuthorizerDecision};
+pub use cost_estimate::SchemaSizes;
+pub use expression_result_type::{InferredType, VariableTypes};
+pub use list_equality::{ListSemantics, ListValue};
+pub(crate) use named_formats::dns1035_label_errors;
+pub use named_formats::{has_format, parse_formatted};
 pub use network_functions::Url;
-pub use opaque_values::Special;
-pub use regexp::{is_beyond, pattern};
+pub use opaque_values::OpaqueValue;
+pub use regexp::{compile_regex, is_unsimulated_regex_error};
 pub use runtime_cost::{BUDGET, CONDITIONS_BUDGET, EXCEEDED};
-pub use types::{CelType, Fields};
-pub use value::{Key, RESERVED, Value};
+pub use types::{CelType, FieldTypes};
+pub use value::{MapKey, RESERVED, Value};
 
-/// What an expression can name: `object`, or `variables.replicas` with its whole path.
+#[doc(hidden)]
+pub use crate::aliases::cel::*;
+
+/// Resolves variables by their full name, such as `object` or `variables.replicas`.
 pub trait Variables {
-    /// The value of a variable; none when there is none of that name.
+    /// Returns the value of a variable, or `None` if it is undefined.
     ///
-    /// Errors: what went wrong when it was worked out, in CEL's words.
+    /// Errors: the CEL error from evaluating the variable.
     fn get(&self, name: &str) -> Option<Result<Value, String>>;
 
-    /// What whoever sent the request may do; nothing where there is no request.
-    fn decide(&self, _check: &Check, _verb: &str) -> Decision {
-        Decision::default()
+    /// Runs an authorization check for the requesting user. The default denies everything.
+    fn decide(&self, _check: &AuthorizerCheck, _verb: &str) -> AuthorizerDecision {
+        AuthorizerDecision::default()
     }
 }
 
-/// An expression with more operators and fields than this is not read.
+/// The maximum number of operators and field selections in an expression.
 ///
-/// Simplified: cel-go counts how deep they stand in one another (google/cel-go:parser/options.go
-/// `maxRecursionDepth`).
-const STEPS_MAX: usize = 1_000;
+/// Simplified: cel-go limits the nesting depth instead (google/cel-go:parser/options.go `maxRecursionDepth`).
+const MAX_OPERATORS: usize = 1_000;
 
-/// An expression that was read.
+/// A parsed CEL expression.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Expression {
-    /// As it was written.
+    /// The source text.
     pub text: Str,
     tree: Arc<IdedExpr>,
 }
 
 impl Expression {
-    /// Reads an expression.
+    /// Parses an expression.
     ///
-    /// Errors: what is wrong with its syntax, and where.
+    /// Errors: a syntax error with its position.
     pub fn read(text: &str) -> Result<Expression, String> {
-        // A tree is worked out by going down into it.
-        let steps =
+        // Evaluation is recursive, so the size of the tree must be limited.
+        let operators =
             text.matches(['.', '+', '-', '*', '/', '(', '[', '{', '?', '!', '&', '|']).count();
-        if steps > STEPS_MAX {
+        if operators > MAX_OPERATORS {
             return Err("expression recursion limit exceeded".to_owned());
         }
         let parser = Parser::new().enable_optional_syntax(true).enable_ident_escape_syntax(true);
@@ -110,66 +111,66 @@ impl Expression {
         Ok(Expression { text: text.into(), tree: Arc::new(tree) })
     }
 
-    /// The functions of Kubernetes that it needs and that are not simulated: what it comes to cannot be
-    /// told.
+    /// Returns the unsimulated functions that the expression uses. If there are any, its result is unknown.
     #[must_use]
     pub fn lacks(&self) -> Vec<String> {
-        undeclared_names::lacking(&self.tree)
+        undeclared_names::unsimulated_functions(&self.tree)
     }
 
-    /// What it names and nobody knows, with these variables.
+    /// Returns the first identifier or function that is neither built in nor in `variables`.
     #[must_use]
     pub fn undeclared(&self, variables: &[&str]) -> Option<String> {
-        undeclared_names::undeclared(&self.tree, variables)
+        undeclared_names::find_undeclared(&self.tree, variables)
     }
 
-    /// What does not fit together in it, in CEL's words; `own` are the policy's variables.
+    /// Returns the first type error, given the types of the policy's variables.
     #[must_use]
-    pub fn mismatch(&self, own: &Own) -> Option<String> {
-        find_type_errors::mismatch(&self.tree, own)
+    pub fn mismatch(&self, types: &VariableTypes) -> Option<String> {
+        find_type_errors::find_type_error(&self.tree, types)
     }
 
-    /// Of what type it is; `dyn` can be anything. None: that cannot be told here.
+    /// Returns the result type, which may be `dyn`, or `None` if it cannot be inferred.
     #[must_use]
-    pub fn result(&self, own: &Own) -> Type {
-        expression_result_type::of(&self.tree, own)
+    pub fn result(&self, types: &VariableTypes) -> InferredType {
+        expression_result_type::infer_type(&self.tree, types)
     }
 
-    /// Its type, where the types of all names that it may use are known: those of `self` in a
+    /// Type-checks the expression when all variable types are known, as for `self` in a
     /// CustomResourceDefinition. For policies see [`Expression::mismatch`].
     ///
-    /// Errors: what does not fit together, in CEL's words.
-    pub fn typed<F: Fields>(&self, names: &[(&str, CelType<F>)]) -> Result<CelType<F>, String> {
-        type_checker::of(&self.tree, names)
+    /// Errors: CEL's message for the type error.
+    pub fn typed<F: FieldTypes>(&self, names: &[(&str, CelType<F>)]) -> Result<CelType<F>, String> {
+        type_checker::check_expression(&self.tree, names)
     }
 
-    /// What it costs at least when `own`, its `self`, is as large as its schema allows. Unit: CEL's units of
-    /// cost, as in [`BUDGET`].
+    /// Returns a lower bound of the cost when `self` is as large as `schema` allows, in the units of
+    /// [`BUDGET`].
     #[must_use]
-    pub fn least_cost<S: Sizes>(&self, own: S) -> u64 {
-        cost_estimate::Estimate::new(own).cost(&self.tree)
+    pub fn least_cost<S: SchemaSizes>(&self, schema: S) -> u64 {
+        cost_estimate::CostEstimator::new(schema).cost(&self.tree)
     }
 
-    /// What it comes to.
+    /// Evaluates the expression.
     ///
-    /// Errors: in CEL's words: `no such key: replicas`.
+    /// Errors: a CEL runtime error, such as `no such key: replicas`.
     pub fn evaluate(&self, variables: &dyn Variables) -> Result<Value, String> {
         self.count(variables).0
     }
 
-    /// What it comes to, as [`Expression::evaluate`] tells it, and what that has cost.
+    /// Like [`Expression::evaluate`], but also returns the runtime cost.
     pub fn count(&self, variables: &dyn Variables) -> (Result<Value, String>, u64) {
-        let run = runtime_cost::Run::new(variables);
-        let found = evaluate::evaluate(&self.tree, &run, None);
-        // What lies very deep could not be written down.
-        let is_deep = |own: &Value| {
-            runtime_cost::weight(own, runtime_cost::WEIGHT_MAX) >= runtime_cost::WEIGHT_MAX
+        let run = runtime_cost::EvalContext::new(variables);
+        let result = evaluate::evaluate(&self.tree, &run, None);
+        // A very deeply nested result could not be serialized.
+        let is_deep = |value: &Value| {
+            runtime_cost::count_nodes(value, runtime_cost::MAX_NODE_COUNT)
+                >= runtime_cost::MAX_NODE_COUNT
         };
-        let found = match found {
-            Ok(own) if is_deep(&own) => functions::too_dear(),
-            found => run.check().and(found),
+        let result = match result {
+            Ok(value) if is_deep(&value) => functions::cost_exceeded(),
+            result => run.check_limit().and(result),
         };
-        (found, run.spent())
+        (result, run.spent())
     }
 }
 
@@ -179,38 +180,38 @@ mod tests {
 
     use super::*;
 
-    struct Named(Vec<(&'static str, serde_json::Value)>);
+    struct TestVariables(Vec<(&'static str, serde_json::Value)>);
 
-    impl Variables for Named {
+    impl Variables for TestVariables {
         fn get(&self, name: &str) -> Option<Result<Value, String>> {
             if name == "authorizer" {
-                return Some(Ok(Special::Check(Check::default()).into()));
+                return Some(Ok(OpaqueValue::Check(AuthorizerCheck::default()).into()));
             }
-            let mut all = self.0.iter();
-            all.find(|(own, _)| *own == name).map(|(_, value)| Ok(Value::from(value)))
+            let mut entries = self.0.iter();
+            entries.find(|(key, _)| *key == name).map(|(_, value)| Ok(Value::from(value)))
         }
     }
 
-    fn said(text: &str) -> String {
+    fn eval_to_string(text: &str) -> String {
         let pod = json!({"metadata": {"name": "web", "labels": {"b": "2", "a": "1"}}, "spec": {
             "replicas": 7, "containers": [
                 {"name": "a", "image": "shop/a:v1", "resources": {"limits": {"memory": "64Mi"}}},
                 {"name": "b", "image": "docker.io/b"}]}});
-        let variables = Named(vec![("object", pod), ("oldObject", json!(null))]);
+        let variables = TestVariables(vec![("object", pod), ("oldObject", json!(null))]);
         let expression = match Expression::read(text) {
             Ok(expression) => expression,
-            Err(why) => return format!("syntax: {why}"),
+            Err(error) => return format!("syntax: {error}"),
         };
         assert_eq!(expression.lacks(), [""; 0], "{text}");
         match expression.evaluate(&variables) {
             Ok(value) => value.to_string(),
-            Err(why) => format!("error: {why}"),
+            Err(error) => format!("error: {error}"),
         }
     }
 
     #[test]
-    fn expressions_of_the_documentation_hold() {
-        for (text, wanted) in [
+    fn evaluates_documented_expressions() {
+        for (text, expected) in [
             ("object.spec.replicas <= 5", "false"),
             ("has(object.spec.paused) && object.spec.paused", "false"),
             ("!has(object.spec.paused) || object.spec.paused == true", "true"),
@@ -244,13 +245,13 @@ mod tests {
             ),
             ("[1].all(a, [1].all(b, [1].all(c, [1].all(d, a == d))))", "true"),
         ] {
-            assert_eq!(said(text), wanted, "{text}");
+            assert_eq!(eval_to_string(text), expected, "{text}");
         }
     }
 
     #[test]
-    fn the_libraries_of_kubernetes_answer_as_their_documentation_says() {
-        for (text, wanted) in [
+    fn kubernetes_libraries_match_their_documentation() {
+        for (text, expected) in [
             ("url('https://example.com:80/a b?k=1&k=2').getQuery()", "{k: [1, 2]}"),
             ("url('https://[::1]:80/').getHostname() + url('/path').getHost()", "::1"),
             (
@@ -287,13 +288,16 @@ mod tests {
             ("'a.b.c'.replace('.', '-', 1) + 'a,b,c'.split(',', 2).join('|')", "a-b.ca|b,c"),
             ("authorizer.group('apps').resource('pods').check('get').allowed()", "false"),
         ] {
-            assert_eq!(said(text), wanted, "{text}");
+            assert_eq!(eval_to_string(text), expected, "{text}");
         }
     }
 
     #[test]
-    fn types_are_told_where_they_are_plain() {
-        let own = Own::from([("count".to_owned(), Some("int")), ("any".to_owned(), Some("dyn"))]);
+    fn infers_result_types_and_reports_type_errors() {
+        let types = VariableTypes::from([
+            ("count".to_owned(), Some("int")),
+            ("any".to_owned(), Some("dyn")),
+        ]);
         for (text, result, mismatch) in [
             ("object.spec.paused", Some("dyn"), None),
             ("object.spec.paused == true", Some("bool"), None),
@@ -314,15 +318,15 @@ mod tests {
             ("object.a.matches('x++')", Some("bool"), Some("invalid matches argument")),
         ] {
             let expression = Expression::read(text).expect("an expression");
-            assert_eq!(expression.result(&own), result, "{text}");
-            let found = expression.mismatch(&own);
+            assert_eq!(expression.result(&types), result, "{text}");
+            let found = expression.mismatch(&types);
             assert_eq!(found.is_some(), mismatch.is_some(), "{text}: {found:?}");
             assert!(found.unwrap_or_default().contains(mismatch.unwrap_or("")), "{text}");
         }
     }
 
     #[test]
-    fn what_is_not_simulated_and_what_nobody_knows_are_told_apart() {
+    fn distinguishes_unsimulated_functions_from_undeclared_names() {
         let read = |text: &str| Expression::read(text).expect("an expression");
         assert_eq!(read("format.dns1123Label().validate('a')").lacks(), [""; 0]);
         assert_eq!(read(r"object.a.matches('^\\pL+$')").lacks(), ["matches"]);
@@ -332,7 +336,7 @@ mod tests {
         assert_eq!(read("object.items.all(i, x, x > i)").lacks(), [""; 0]);
         assert_eq!(read("type(object.a) == net.IP").undeclared(&variables), None);
         assert_eq!(read("format.uuidd()").undeclared(&variables).as_deref(), Some("format"));
-        // A loop may call its items like a library.
+        // A loop variable can have the name of a library.
         let loops = "object.a.all(format, format.startsWith('a') && format.size() > 1)";
         assert_eq!(read(loops).undeclared(&variables), None);
         assert_eq!(read("objekt.a").undeclared(&variables).as_deref(), Some("objekt"));
@@ -340,7 +344,7 @@ mod tests {
             read("object.a.beginsWith('a')").undeclared(&variables).as_deref(),
             Some("beginsWith")
         );
-        // It came with the version of the cluster, and the one before has to know it, too.
+        // `includes` is new in the cluster's version, and expressions must also work on the previous one.
         let new = read("object.a.includes('a')").undeclared(&variables);
         assert_eq!(new.as_deref(), Some("includes"));
         assert!(Expression::read("object.spec.replicas <").is_err());

@@ -6,18 +6,17 @@ use std::sync::Arc;
 
 use crate::api::base64;
 use crate::api::name_syntax::{
-    LABEL_LENGTH_MAX, dns1123_label_faults, dns1123_subdomain_faults, has_letters_of_labels,
-    label_key_faults, without_last_dash,
+    LABEL_LENGTH_MAX, dns1123_label_errors, dns1123_subdomain_errors, has_label_syntax,
+    label_key_errors, mask_trailing_dash,
 };
-use crate::api::validation::object_meta::{DNS1035, LABEL_VALUE};
+use crate::api::validation::object_meta::{DNS1035_ERROR, LABEL_VALUE_ERROR};
 
-use super::evaluate::{Outcome, no_overload};
+use super::evaluate::{EvalResult, no_overload};
 use super::network_functions::Url;
-use super::opaque_values::Special;
+use super::opaque_values::OpaqueValue;
 use super::timestamps;
 use super::value::Value;
 
-/// The formats that have a name.
 pub(super) const FORMATS: [&str; 13] = [
     "byte",
     "date",
@@ -34,57 +33,57 @@ pub(super) const FORMATS: [&str; 13] = [
     "uuid",
 ];
 
-/// The function that gives a format: `format.uuid`.
-pub(super) fn named(function: &str) -> Option<&'static str> {
+/// Returns the format that a function such as `format.uuid` refers to.
+pub(super) fn format_for_function(function: &str) -> Option<&'static str> {
     let name = function.strip_prefix("format.")?;
-    FORMATS.into_iter().find(|own| *own == name)
+    FORMATS.into_iter().find(|id| *id == name)
 }
 
-/// Calls a function about formats; none when there is none for these values.
-pub(super) fn call(name: &str, args: &[Value]) -> Option<Outcome> {
-    let format = |name: &'static str| Value::from(Special::Format(name));
+/// Calls a function of the format library. Returns `None` if no overload matches.
+pub(super) fn call(name: &str, args: &[Value]) -> Option<EvalResult> {
+    let format = |name: &'static str| Value::from(OpaqueValue::Format(name));
     match (name, args) {
         ("format.named", [Value::Text(name)]) => {
-            let found = FORMATS.into_iter().find(|own| *own == &**name);
-            Some(Ok(Value::Optional(found.map(|own| Arc::new(format(own))))))
+            let found = FORMATS.into_iter().find(|id| *id == &**name);
+            Some(Ok(Value::Optional(found.map(|id| Arc::new(format(id))))))
         }
-        ("validate", [Value::Special(own), Value::Text(text)]) => {
-            let Special::Format(format) = **own else { return Some(no_overload()) };
-            let faults: Vec<Value> =
-                faults(format, text).iter().map(|why| Value::text(why)).collect();
-            let list = (!faults.is_empty()).then(|| Arc::new(Value::list(faults)));
+        ("validate", [Value::Special(special), Value::Text(text)]) => {
+            let OpaqueValue::Format(format) = **special else { return Some(no_overload()) };
+            let errors: Vec<Value> =
+                validate_format(format, text).iter().map(|message| Value::text(message)).collect();
+            let list = (!errors.is_empty()).then(|| Arc::new(Value::list(errors)));
             Some(Ok(Value::Optional(list)))
         }
-        (_, []) => named(name).map(|own| Ok(format(own))),
+        (_, []) => format_for_function(name).map(|id| Ok(format(id))),
         _ => None,
     }
 }
 
-/// What is wrong with a text, each fault in a sentence of its own.
-fn faults(format: &str, text: &str) -> Vec<String> {
-    let unless = |fits: bool, why: &str| if fits { Vec::new() } else { vec![why.to_owned()] };
+/// Returns one message for each violation of the format.
+fn validate_format(format: &str, text: &str) -> Vec<String> {
+    let unless =
+        |valid: bool, message: &str| if valid { Vec::new() } else { vec![message.to_owned()] };
     match format {
         "byte" => unless(is_base64(text), "invalid base64"),
         "date" => unless(timestamps::is_date(text), "invalid date"),
         "datetime" => unless(timestamps::is_date_time(text), "invalid datetime"),
-        "dns1035Label" => dns1035_label_faults(text),
-        "dns1035LabelPrefix" => dns1035_label_faults(&without_last_dash(text)),
-        "dns1123Label" => dns1123_label_faults(text),
-        "dns1123LabelPrefix" => dns1123_label_faults(&without_last_dash(text)),
-        "dns1123Subdomain" => dns1123_subdomain_faults(text),
-        "dns1123SubdomainPrefix" => dns1123_subdomain_faults(&without_last_dash(text)),
-        "labelValue" => label_value_faults(text),
-        "qualifiedName" => label_key_faults(text),
-        "uri" => Url::read(text).err().into_iter().collect(),
+        "dns1035Label" => dns1035_label_errors(text),
+        "dns1035LabelPrefix" => dns1035_label_errors(&mask_trailing_dash(text)),
+        "dns1123Label" => dns1123_label_errors(text),
+        "dns1123LabelPrefix" => dns1123_label_errors(&mask_trailing_dash(text)),
+        "dns1123Subdomain" => dns1123_subdomain_errors(text),
+        "dns1123SubdomainPrefix" => dns1123_subdomain_errors(&mask_trailing_dash(text)),
+        "labelValue" => label_value_errors(text),
+        "qualifiedName" => label_key_errors(text),
+        "uri" => Url::parse(text).err().into_iter().collect(),
         _ => unless(is_uuid(text), "does not match the UUID format"),
     }
 }
 
-/// Whether a text has the format that a schema of a custom resource asks for. Any text has a format that
-/// nobody knows.
+/// Whether a string matches a `format` of a custom resource schema. Unknown formats accept any string.
 ///
-/// Simplified: numbers of books, credit cards, colours and the like are not looked at, and of an e-mail
-/// address only that there is something on both sides of its `@`.
+/// Simplified: ISBNs, credit card numbers, colours and similar formats are not validated. An e-mail address
+/// only needs text on both sides of the `@`.
 /// Source: kubernetes/kube-openapi:pkg/validation/strfmt; kubernetes/apiextensions-apiserver:
 /// pkg/apiserver/validation/formats.go.
 #[must_use]
@@ -93,44 +92,45 @@ pub fn has_format(text: &str, format: &str) -> bool {
         "byte" => text.is_empty() || is_base64(text),
         "date" => timestamps::is_date(text),
         "datetime" => timestamps::is_date_time(text),
-        "duration" => timestamps::is_duration(text) || lasting(text).is_some(),
-        "email" => text.split_once('@').is_some_and(|(who, at)| !who.is_empty() && !at.is_empty()),
+        "duration" => timestamps::is_duration(text) || parse_duration_nanos(text).is_some(),
+        "email" => text
+            .split_once('@')
+            .is_some_and(|(user, domain)| !user.is_empty() && !domain.is_empty()),
         "hostname" => is_hostname(text),
-        "k8slongname" => dns1123_subdomain_faults(text).is_empty(),
-        "ipv4" => text.contains('.') && address(text).is_some(),
+        "k8slongname" => dns1123_subdomain_errors(text).is_empty(),
+        "ipv4" => text.contains('.') && parse_ip_sloppy(text).is_some(),
         "ipv6" => text.parse::<core::net::Ipv6Addr>().is_ok(),
-        "cidr" => text.split_once('/').is_some_and(|(own, bits)| {
-            let most = address(own).map(|own| if own.is_ipv4() { 32 } else { 128 });
-            most.is_some_and(|most| bits.parse().is_ok_and(|bits: u8| bits <= most))
+        "cidr" => text.split_once('/').is_some_and(|(ip, bits)| {
+            let max = parse_ip_sloppy(ip).map(|ip| if ip.is_ipv4() { 32 } else { 128 });
+            max.is_some_and(|max| bits.parse().is_ok_and(|bits: u8| bits <= max))
         }),
-        "k8sshortname" => dns1123_label_faults(text).is_empty(),
-        "uri" => Url::read(text).is_ok(),
+        "k8sshortname" => dns1123_label_errors(text).is_empty(),
+        "uri" => Url::parse(text).is_ok(),
         "uuid" | "uuid3" | "uuid4" | "uuid5" => is_uuid(text),
         _ => true,
     }
 }
 
-/// What an expression sees of a text with a format: a moment, a time, bytes.
+/// Converts a string to the CEL value for its format: a timestamp, a duration or bytes.
 ///
 /// Source: kubernetes/apiserver:pkg/cel/common/valuesunstructured.go `UnstructuredToVal`.
 #[must_use]
-pub fn with_format(text: &str, format: &str) -> Value {
+pub fn parse_formatted(text: &str, format: &str) -> Value {
     let read = |function: &str, text: &str| timestamps::call(function, &[Value::text(text)])?.ok();
     let found = match format {
         "date-time" => read("timestamp", &text.to_ascii_uppercase()),
         "date" => read("timestamp", &format!("{text}T00:00:00Z")),
-        "duration" => {
-            read("duration", text).or_else(|| read("duration", &format!("{}ns", lasting(text)?)))
-        }
+        "duration" => read("duration", text)
+            .or_else(|| read("duration", &format!("{}ns", parse_duration_nanos(text)?))),
         "byte" if has_format(text, format) => {
-            base64::decode(text).map(|own| Value::Bytes(own.into()))
+            base64::decode(text).map(|bytes| Value::Bytes(bytes.into()))
         }
         _ => None,
     };
     found.unwrap_or_else(|| Value::text(text))
 }
 
-/// Units that are spelled out: their short names, how a long one begins, and how long they are \[ns\].
+/// Duration units: the abbreviations, the prefix of the full name, and the length in nanoseconds.
 const UNITS: [(&[&str], &str, i64); 8] = [
     (&["ns"], "nano", 1),
     (&["us", "µs"], "micro", 1_000),
@@ -142,98 +142,97 @@ const UNITS: [(&[&str], &str, i64); 8] = [
     (&["w", "wk"], "week", 604_800_000_000_000),
 ];
 
-/// The sum of all whole numbers with a unit in a text \[ns\]: `1d`, `5 minutes`. What else stands there does
-/// not count.
+/// Sums all integers that have a unit, such as `1d` or `5 minutes`. Other text is ignored.
 ///
 /// Source: kubernetes/kube-openapi:pkg/validation/strfmt/duration.go `ParseDuration`.
-fn lasting(text: &str) -> Option<i64> {
+fn parse_duration_nanos(text: &str) -> Option<i64> {
     let (mut rest, mut sum) = (text, None::<i64>);
-    while let Some(start) = rest.find(|own: char| own.is_ascii_digit()) {
-        let own = &rest[start..];
-        let end = own.find(|own: char| !own.is_ascii_digit()).unwrap_or(own.len());
-        let after = own[end..].trim_start_matches([' ', '\t', '\n', '\r', '\u{C}']);
-        let is_other = |own: char| !own.is_ascii_alphabetic() && own != 'µ';
+    while let Some(start) = rest.find(|ch: char| ch.is_ascii_digit()) {
+        let tail = &rest[start..];
+        let end = tail.find(|ch: char| !ch.is_ascii_digit()).unwrap_or(tail.len());
+        let after = tail[end..].trim_start_matches([' ', '\t', '\n', '\r', '\u{C}']);
+        let is_other = |ch: char| !ch.is_ascii_alphabetic() && ch != 'µ';
         let unit = after.find(is_other).unwrap_or(after.len());
         rest = &after[unit..];
         if unit == 0 {
             continue;
         }
-        let (count, unit) = (own[..end].parse::<i64>().ok()?, after[..unit].to_lowercase());
-        let is_it = |(short, long, _): &&(&[&str], &str, i64)| {
+        let (count, unit) = (tail[..end].parse::<i64>().ok()?, after[..unit].to_lowercase());
+        let is_unit = |(short, long, _): &&(&[&str], &str, i64)| {
             short.contains(&unit.as_str()) || unit.starts_with(long)
         };
-        if let Some((.., length)) = UNITS.iter().find(is_it) {
+        if let Some((.., length)) = UNITS.iter().find(is_unit) {
             sum = Some(sum.unwrap_or(0).wrapping_add(count.wrapping_mul(*length)));
         }
     }
     sum
 }
 
-/// An address whose numbers may begin with a zero: `10.0.01.1`.
+/// Parses an IP address, allowing leading zeros as in `10.0.01.1`.
 ///
 /// Source: kubernetes/utils:net/parse.go `ParseIPSloppy`.
-fn address(text: &str) -> Option<core::net::IpAddr> {
-    let plain = |own: &str| match own.trim_start_matches('0') {
-        "" if !own.is_empty() => "0".to_owned(),
-        own => own.to_owned(),
+fn parse_ip_sloppy(text: &str) -> Option<core::net::IpAddr> {
+    let trim_zeros = |octet: &str| match octet.trim_start_matches('0') {
+        "" if !octet.is_empty() => "0".to_owned(),
+        octet => octet.to_owned(),
     };
     if text.contains(':') {
         return text.parse().ok();
     }
-    text.split('.').map(plain).collect::<Vec<_>>().join(".").parse().ok()
+    text.split('.').map(trim_zeros).collect::<Vec<_>>().join(".").parse().ok()
 }
 
-/// Whether a text names a host: one word, or several whose last one has only letters.
+/// A hostname is a single label, or several labels of which the last has only letters.
 ///
-/// Simplified: whatever is not ASCII counts as a letter.
+/// Simplified: all non-ASCII characters count as letters.
 /// Source: kubernetes/kube-openapi:pkg/validation/strfmt/default.go `HostnamePattern` `IsHostname`.
 fn is_hostname(text: &str) -> bool {
-    let is_letter = |own: char| own.is_ascii_alphabetic() || !own.is_ascii();
-    let is_sign = |own: char| is_letter(own) || own.is_ascii_digit() || "$+<=>^`|~".contains(own);
-    let is_part = |own: &str| {
-        own.starts_with(is_sign)
-            && own.ends_with(is_sign)
-            && own.chars().all(|own| own == '-' || is_sign(own))
+    let is_letter = |ch: char| ch.is_ascii_alphabetic() || !ch.is_ascii();
+    let is_host_char = |ch: char| is_letter(ch) || ch.is_ascii_digit() || "$+<=>^`|~".contains(ch);
+    let is_label = |label: &str| {
+        label.starts_with(is_host_char)
+            && label.ends_with(is_host_char)
+            && label.chars().all(|ch| ch == '-' || is_host_char(ch))
     };
-    let fits = match text.rsplit_once('.') {
+    let valid = match text.rsplit_once('.') {
         Some((front, last)) => {
-            let is_top = last.chars().count() >= 2 && last.chars().all(is_letter);
-            is_top && front.split('.').all(is_part)
+            let is_tld = last.chars().count() >= 2 && last.chars().all(is_letter);
+            is_tld && front.split('.').all(is_label)
         }
-        // Here a dash can only be the second letter.
+        // In a single label, only the second character may be a dash.
         None => {
-            let mut letters = text.chars();
-            let is_good = letters.next().is_some_and(is_sign);
-            let rest = letters.as_str();
-            is_good && rest.strip_prefix('-').unwrap_or(rest).chars().all(is_sign)
+            let mut chars = text.chars();
+            let valid_start = chars.next().is_some_and(is_host_char);
+            let rest = chars.as_str();
+            valid_start && rest.strip_prefix('-').unwrap_or(rest).chars().all(is_host_char)
         }
     };
-    fits && text.len() <= 255 && text.split('.').all(|part| part.len() <= 63)
+    valid && text.len() <= 255 && text.split('.').all(|part| part.len() <= 63)
 }
 
 /// Source: kubernetes/apimachinery:pkg/util/validation/validation.go `IsDNS1035Label`.
-pub(crate) fn dns1035_label_faults(text: &str) -> Vec<String> {
-    let begins_well = text.starts_with(|own: char| own.is_ascii_lowercase());
-    let mut faults = Vec::new();
+pub(crate) fn dns1035_label_errors(text: &str) -> Vec<String> {
+    let valid_start = text.starts_with(|ch: char| ch.is_ascii_lowercase());
+    let mut errors = Vec::new();
     if text.len() > LABEL_LENGTH_MAX {
-        faults.push(format!("must be no more than {LABEL_LENGTH_MAX} characters"));
+        errors.push(format!("must be no more than {LABEL_LENGTH_MAX} characters"));
     }
-    if !begins_well || dns1123_label_faults(text).len() > faults.len() {
-        faults.push(DNS1035.to_owned());
+    if !valid_start || dns1123_label_errors(text).len() > errors.len() {
+        errors.push(DNS1035_ERROR.to_owned());
     }
-    faults
+    errors
 }
 
 /// Source: kubernetes/apimachinery:pkg/api/validate/content/kube.go `IsLabelValue`.
-fn label_value_faults(text: &str) -> Vec<String> {
-    let mut faults = Vec::new();
+fn label_value_errors(text: &str) -> Vec<String> {
+    let mut errors = Vec::new();
     if text.len() > LABEL_LENGTH_MAX {
-        faults.push(format!("must be no more than {LABEL_LENGTH_MAX} bytes"));
+        errors.push(format!("must be no more than {LABEL_LENGTH_MAX} bytes"));
     }
-    if !has_letters_of_labels(text) {
-        faults.push(LABEL_VALUE.to_owned());
+    if !has_label_syntax(text) {
+        errors.push(LABEL_VALUE_ERROR.to_owned());
     }
-    faults
+    errors
 }
 
 fn is_base64(text: &str) -> bool {
@@ -242,10 +241,10 @@ fn is_base64(text: &str) -> bool {
 
 /// Source: go-openapi/strfmt:default.go `UUIDPattern`.
 fn is_uuid(text: &str) -> bool {
-    let digits: Vec<u8> = text.bytes().filter(|own| *own != b'-').collect();
-    let dashes: Vec<usize> = text.match_indices('-').map(|(place, _)| place).collect();
-    let is_spaced = dashes.iter().all(|place| [8, 13, 18, 23].contains(place));
-    digits.len() == 32 && digits.iter().all(u8::is_ascii_hexdigit) && is_spaced
+    let digits: Vec<u8> = text.bytes().filter(|byte| *byte != b'-').collect();
+    let dashes: Vec<usize> = text.match_indices('-').map(|(index, _)| index).collect();
+    let valid_dashes = dashes.iter().all(|index| [8, 13, 18, 23].contains(index));
+    digits.len() == 32 && digits.iter().all(u8::is_ascii_hexdigit) && valid_dashes
 }
 
 #[cfg(test)]
@@ -253,8 +252,8 @@ mod tests {
     use super::*;
 
     #[test]
-    fn schemas_are_generous_with_some_formats() {
-        for (format, good, bad) in [
+    fn duration_hostname_and_ip_formats_are_lenient() {
+        for (format, valid, invalid) in [
             (
                 "duration",
                 &["1h30m", "1d", "5 minutes", "2 Weeks and 1 day", "1.5h"][..],
@@ -269,12 +268,12 @@ mod tests {
             ("ipv4", &["10.0.0.1", "192.168.001.010"][..], "10.0.0.256"),
             ("cidr", &["10.00.0.0/8", "fd00::/64"][..], "10.0.0.0/33"),
         ] {
-            for own in good {
-                assert!(has_format(own, format), "{format}: {own}");
+            for text in valid {
+                assert!(has_format(text, format), "{format}: {text}");
             }
-            assert!(!has_format(bad, format), "{format}: {bad}");
+            assert!(!has_format(invalid, format), "{format}: {invalid}");
         }
-        assert_eq!(with_format("1 day", "duration").to_string(), "86400s");
-        assert_eq!(with_format("5m", "duration").to_string(), "300s");
+        assert_eq!(parse_formatted("1 day", "duration").to_string(), "86400s");
+        assert_eq!(parse_formatted("5m", "duration").to_string(), "300s");
     }
 }

@@ -4,21 +4,21 @@ use std::cmp::Ordering;
 
 use super::Value;
 
-/// How two numbers compare; none when one of them is none.
+/// Compares two numbers. Returns `None` if either is not a number.
 pub(super) fn compare(a: &Value, b: &Value) -> Option<Ordering> {
     match (a, b) {
         (Value::Double(a), Value::Double(b)) => a.partial_cmp(b),
-        (Value::Double(a), _) => compare_double(*a, exact(b)?),
-        (_, Value::Double(b)) => compare_double(*b, exact(a)?).map(Ordering::reverse),
-        _ => Some(exact(a)?.cmp(&exact(b)?)),
+        (Value::Double(a), _) => compare_double(*a, as_integer(b)?),
+        (_, Value::Double(b)) => compare_double(*b, as_integer(a)?).map(Ordering::reverse),
+        _ => Some(as_integer(a)?.cmp(&as_integer(b)?)),
     }
 }
 
-/// A whole number of either type.
-pub(super) fn exact(value: &Value) -> Option<i128> {
+/// Returns the value of an `int` or `uint`.
+pub(super) fn as_integer(value: &Value) -> Option<i128> {
     match value {
-        Value::Int(own) => Some(i128::from(*own)),
-        Value::Uint(own) => Some(i128::from(*own)),
+        Value::Int(number) => Some(i128::from(*number)),
+        Value::Uint(number) => Some(i128::from(*number)),
         Value::Null
         | Value::Bool(_)
         | Value::Double(_)
@@ -38,81 +38,86 @@ fn compare_double(a: f64, b: i128) -> Option<Ordering> {
     a.partial_cmp(&(b as f64))
 }
 
-/// A number without a fraction, whatever its type.
+/// Converts a number of any type that has no fractional part.
 #[expect(clippy::cast_possible_truncation, reason = "only what fits is cut")]
-pub(super) fn whole(value: &Value) -> Option<i64> {
-    if let Value::Double(own) = value {
-        let fits = own.fract() == 0.0 && own.abs() < 9.0e15;
-        return fits.then_some(*own as i64);
+pub(super) fn to_exact_i64(value: &Value) -> Option<i64> {
+    if let Value::Double(number) = value {
+        let fits = number.fract() == 0.0 && number.abs() < 9.0e15;
+        return fits.then_some(*number as i64);
     }
-    exact(value).and_then(|own| i64::try_from(own).ok())
+    as_integer(value).and_then(|number| i64::try_from(number).ok())
 }
 
-/// A number cut to a whole one, as `int(x)` does.
+/// Truncates a number to an integer, like `int(x)`.
 #[expect(clippy::cast_possible_truncation, reason = "only what fits is cut")]
-pub(super) fn truncated(value: &Value) -> Option<i128> {
-    if let Value::Double(own) = value {
-        return (own.abs() < 1.0e30).then_some(own.trunc() as i128);
+pub(super) fn truncate(value: &Value) -> Option<i128> {
+    if let Value::Double(number) = value {
+        return (number.abs() < 1.0e30).then_some(number.trunc() as i128);
     }
-    exact(value)
+    as_integer(value)
 }
 
-/// Any number as a double.
 #[expect(clippy::cast_precision_loss, reason = "`double(x)` gives the nearest one")]
-pub(super) fn double(value: &Value) -> Option<f64> {
-    if let Value::Double(own) = value { Some(*own) } else { exact(value).map(|own| own as f64) }
+pub(super) fn to_double(value: &Value) -> Option<f64> {
+    if let Value::Double(number) = value {
+        Some(*number)
+    } else {
+        as_integer(value).map(|number| number as f64)
+    }
 }
 
-/// `+ - * / %` on two numbers of one type.
+/// Applies `+ - * / %` to two numbers. Returns `None` if their types differ.
 ///
-/// Errors: an overflow, a division by zero; none when they are not of one type.
+/// Errors: overflow or division by zero.
 pub(super) fn calculate(operator: char, a: &Value, b: &Value) -> Option<Result<Value, String>> {
     match (a, b) {
         (Value::Int(a), Value::Int(b)) => {
-            // `MIN % -1` is 0, and an overflow all the same: the machine divides first.
+            // `MIN % -1` is 0, but counts as an overflow because the division overflows.
             let overflows = (*a, *b, operator) == (i64::MIN, -1, '%');
-            let found = exactly(operator, (*a).into(), (*b).into());
-            Some(found.and_then(|own| {
-                let own = i64::try_from(own).ok().filter(|_| !overflows);
-                own.map(Value::Int).ok_or_else(overflow)
+            let result = calculate_i128(operator, (*a).into(), (*b).into());
+            Some(result.and_then(|number| {
+                let number = i64::try_from(number).ok().filter(|_| !overflows);
+                number.map(Value::Int).ok_or_else(overflow)
             }))
         }
         (Value::Uint(a), Value::Uint(b)) => {
-            let found = exactly(operator, (*a).into(), (*b).into());
-            Some(found.and_then(|own| {
-                u64::try_from(own).map(Value::Uint).map_err(|_| format!("unsigned {}", overflow()))
+            let result = calculate_i128(operator, (*a).into(), (*b).into());
+            Some(result.and_then(|number| {
+                u64::try_from(number)
+                    .map(Value::Uint)
+                    .map_err(|_| format!("unsigned {}", overflow()))
             }))
         }
         (Value::Double(a), Value::Double(b)) => {
-            let found = match operator {
+            let result = match operator {
                 '+' => a + b,
                 '-' => a - b,
                 '*' => a * b,
                 '/' => a / b,
                 _ => return None,
             };
-            Some(Ok(Value::Double(found)))
+            Some(Ok(Value::Double(result)))
         }
         _ => None,
     }
 }
 
-/// A double as `string(x)` gives it: the shortest text that means it, `1e+06` from a million on.
+/// Formats a double like `string(x)`: the shortest exact form, with an exponent from `1e+06` up.
 ///
 /// Source: google/cel-go:common/types/double.go (`%g`).
-pub(super) fn shortest(own: f64) -> String {
-    if !own.is_finite() {
-        let sign = if own < 0.0 { "-" } else { "+" };
-        return if own.is_nan() { "NaN".to_owned() } else { format!("{sign}Inf") };
+pub(super) fn format_double(number: f64) -> String {
+    if !number.is_finite() {
+        let sign = if number < 0.0 { "-" } else { "+" };
+        return if number.is_nan() { "NaN".to_owned() } else { format!("{sign}Inf") };
     }
-    let text = format!("{own:e}");
-    let Some((digits, power)) = text.split_once('e') else { return text };
-    match power.parse::<i32>() {
-        Ok(power) if !(-4..6).contains(&power) => {
-            let sign = if power < 0 { '-' } else { '+' };
-            format!("{digits}e{sign}{:02}", power.abs())
+    let text = format!("{number:e}");
+    let Some((digits, exponent)) = text.split_once('e') else { return text };
+    match exponent.parse::<i32>() {
+        Ok(exponent) if !(-4..6).contains(&exponent) => {
+            let sign = if exponent < 0 { '-' } else { '+' };
+            format!("{digits}e{sign}{:02}", exponent.abs())
         }
-        _ => own.to_string(),
+        _ => number.to_string(),
     }
 }
 
@@ -120,9 +125,9 @@ fn overflow() -> String {
     "integer overflow".to_owned()
 }
 
-/// The result in full; a product of two numbers of 64 bits has room in 128.
-fn exactly(operator: char, a: i128, b: i128) -> Result<i128, String> {
-    let found = match operator {
+/// Calculates in 128 bits, so that the caller can check the range of the result.
+fn calculate_i128(operator: char, a: i128, b: i128) -> Result<i128, String> {
+    let result = match operator {
         '+' => a.checked_add(b),
         '-' => a.checked_sub(b),
         '*' => a.checked_mul(b),
@@ -131,7 +136,7 @@ fn exactly(operator: char, a: i128, b: i128) -> Result<i128, String> {
         _ if b == 0 => return Err("modulus by zero".to_owned()),
         _ => a.checked_rem(b),
     };
-    found.ok_or_else(overflow)
+    result.ok_or_else(overflow)
 }
 
 #[cfg(test)]
@@ -139,15 +144,15 @@ mod tests {
     use super::*;
 
     #[test]
-    fn whole_numbers_stay_within_their_type() {
-        let said = |found: Option<Result<Value, String>>| match found {
-            Some(Ok(Value::Int(own))) => format!("int {own}"),
-            Some(Ok(Value::Uint(own))) => format!("uint {own}"),
+    fn integer_arithmetic_reports_overflow() {
+        let describe = |result: Option<Result<Value, String>>| match result {
+            Some(Ok(Value::Int(number))) => format!("int {number}"),
+            Some(Ok(Value::Uint(number))) => format!("uint {number}"),
             Some(Err(error)) => error,
             other => format!("{other:?}"),
         };
-        let int = |operator, a, b| said(calculate(operator, &Value::Int(a), &Value::Int(b)));
-        let uint = |operator, a, b| said(calculate(operator, &Value::Uint(a), &Value::Uint(b)));
+        let int = |operator, a, b| describe(calculate(operator, &Value::Int(a), &Value::Int(b)));
+        let uint = |operator, a, b| describe(calculate(operator, &Value::Uint(a), &Value::Uint(b)));
         assert_eq!(int('%', i64::MIN, -1), overflow());
         assert_eq!(int('/', i64::MIN, -1), overflow());
         assert_eq!(int('%', -7, 2), "int -1");

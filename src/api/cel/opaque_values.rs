@@ -6,15 +6,14 @@ use std::fmt;
 
 use semver::Version;
 
-use super::authorizer_library::{Check, Decision};
+use super::authorizer_library::{AuthorizerCheck, AuthorizerDecision};
 use super::network_functions::Url;
 use super::timestamps;
 
-/// A value of a type that CEL's or Kubernetes' libraries bring.
+/// A value of a type defined by a CEL or Kubernetes library.
 #[derive(Clone, Debug)]
-pub enum Special {
-    /// `timestamp('2026-01-01T00:00:00Z')`: nanoseconds since 1970, and how far the clock that it was
-    /// written by is ahead of UTC \[s\].
+pub enum OpaqueValue {
+    /// `timestamp('2026-01-01T00:00:00Z')`: nanoseconds since 1970 and the UTC offset in seconds.
     Timestamp(i128, i64),
     /// `duration('1h30m')`: nanoseconds.
     Duration(i128),
@@ -22,91 +21,97 @@ pub enum Special {
     Url(Url),
     /// `ip('10.0.0.1')`
     Ip(IpAddr),
-    /// `cidr('10.0.0.0/8')`: an address and how many of its bits count.
+    /// `cidr('10.0.0.0/8')`: an address and a prefix length.
     Cidr(IpAddr, u32),
     /// `semver('1.2.3')`
     Semver(Version),
-    /// `authorizer`, and what is asked of it.
-    Check(Check),
-    /// What came of it.
-    Decision(Decision),
+    /// `authorizer`, with the attributes set so far.
+    Check(AuthorizerCheck),
+    /// The result of an authorization check.
+    Decision(AuthorizerDecision),
     /// `format.dns1123Label()`: the name of a format.
     Format(&'static str),
 }
 
-impl PartialEq for Special {
-    /// The clock that a moment was written by does not count, nor the build of a version.
+impl PartialEq for OpaqueValue {
+    /// Ignores a timestamp's UTC offset and a version's build metadata.
     fn eq(&self, other: &Self) -> bool {
         match (self, other) {
-            (Special::Timestamp(a, _), Special::Timestamp(b, _))
-            | (Special::Duration(a), Special::Duration(b)) => a == b,
-            (Special::Url(a), Special::Url(b)) => a == b,
-            (Special::Ip(a), Special::Ip(b)) => a == b,
-            (Special::Cidr(a, bits), Special::Cidr(b, others)) => a == b && bits == others,
-            (Special::Semver(a), Special::Semver(b)) => a.cmp_precedence(b).is_eq(),
-            (Special::Check(a), Special::Check(b)) => a == b,
-            (Special::Decision(a), Special::Decision(b)) => a == b,
-            (Special::Format(a), Special::Format(b)) => a == b,
+            (OpaqueValue::Timestamp(a, _), OpaqueValue::Timestamp(b, _))
+            | (OpaqueValue::Duration(a), OpaqueValue::Duration(b)) => a == b,
+            (OpaqueValue::Url(a), OpaqueValue::Url(b)) => a == b,
+            (OpaqueValue::Ip(a), OpaqueValue::Ip(b)) => a == b,
+            (OpaqueValue::Cidr(a, bits), OpaqueValue::Cidr(b, other_bits)) => {
+                a == b && bits == other_bits
+            }
+            (OpaqueValue::Semver(a), OpaqueValue::Semver(b)) => a.cmp_precedence(b).is_eq(),
+            (OpaqueValue::Check(a), OpaqueValue::Check(b)) => a == b,
+            (OpaqueValue::Decision(a), OpaqueValue::Decision(b)) => a == b,
+            (OpaqueValue::Format(a), OpaqueValue::Format(b)) => a == b,
             _ => false,
         }
     }
 }
 
-impl Special {
-    /// The name of its type.
+impl OpaqueValue {
     pub(super) const fn type_name(&self) -> &'static str {
         match self {
-            Special::Timestamp(..) => "google.protobuf.Timestamp",
-            Special::Duration(_) => "google.protobuf.Duration",
-            Special::Url(_) => "kubernetes.URL",
-            Special::Ip(_) => "net.IP",
-            Special::Cidr(..) => "net.CIDR",
-            Special::Semver(_) => "kubernetes.Semver",
-            Special::Check(_) => "kubernetes.authorization.Authorizer",
-            Special::Decision(_) => "kubernetes.authorization.Decision",
-            Special::Format(_) => "kubernetes.NamedFormat",
+            OpaqueValue::Timestamp(..) => "google.protobuf.Timestamp",
+            OpaqueValue::Duration(_) => "google.protobuf.Duration",
+            OpaqueValue::Url(_) => "kubernetes.URL",
+            OpaqueValue::Ip(_) => "net.IP",
+            OpaqueValue::Cidr(..) => "net.CIDR",
+            OpaqueValue::Semver(_) => "kubernetes.Semver",
+            OpaqueValue::Check(_) => "kubernetes.authorization.Authorizer",
+            OpaqueValue::Decision(_) => "kubernetes.authorization.Decision",
+            OpaqueValue::Format(_) => "kubernetes.NamedFormat",
         }
     }
 
-    /// Whether it is the first moment that there can be, or no time at all.
+    /// Whether this is the earliest timestamp or a zero duration.
     pub(super) const fn is_zero(&self) -> bool {
-        matches!(self, Special::Timestamp(timestamps::FIRST, _) | Special::Duration(0))
+        matches!(
+            self,
+            OpaqueValue::Timestamp(timestamps::MIN_TIMESTAMP, _) | OpaqueValue::Duration(0)
+        )
     }
 
-    /// How long it is to whoever counts costs: addresses have bytes, everything else is one thing.
+    /// The size used for cost accounting: the bytes of an address, or 1 for other values.
     ///
     /// Source: kubernetes/apiserver:pkg/cel/{ip,cidr}.go `Size`.
-    pub(super) fn bytes(&self) -> usize {
-        if let Special::Ip(address) = self {
+    pub(super) fn cost_size(&self) -> usize {
+        if let OpaqueValue::Ip(address) = self {
             if address.is_ipv4() { 4 } else { 16 }
-        } else if let Special::Cidr(_, bits) = self {
+        } else if let OpaqueValue::Cidr(_, bits) = self {
             bits.div_ceil(8) as usize
         } else {
             1
         }
     }
 
-    /// How moments and times compare; `<` is not for the others.
-    pub(super) fn compare(&self, other: &Special) -> Option<Ordering> {
+    /// Compares timestamps or durations. Other types are not ordered.
+    pub(super) fn compare(&self, other: &OpaqueValue) -> Option<Ordering> {
         match (self, other) {
-            (Special::Timestamp(a, _), Special::Timestamp(b, _))
-            | (Special::Duration(a), Special::Duration(b)) => Some(a.cmp(b)),
+            (OpaqueValue::Timestamp(a, _), OpaqueValue::Timestamp(b, _))
+            | (OpaqueValue::Duration(a), OpaqueValue::Duration(b)) => Some(a.cmp(b)),
             _ => None,
         }
     }
 }
 
-impl fmt::Display for Special {
-    /// As `string(x)` gives it.
+impl fmt::Display for OpaqueValue {
+    /// Formats the value like `string(x)`.
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            Special::Timestamp(own, ahead) => f.write_str(&timestamps::written(*own, *ahead)),
-            Special::Duration(own) => f.write_str(&timestamps::seconds(*own)),
-            Special::Url(own) => own.fmt(f),
-            Special::Ip(own) => own.fmt(f),
-            Special::Cidr(address, bits) => write!(f, "{address}/{bits}"),
-            Special::Semver(own) => own.fmt(f),
-            Special::Check(_) | Special::Decision(_) | Special::Format(_) => {
+            OpaqueValue::Timestamp(nanos, offset) => {
+                f.write_str(&timestamps::format_timestamp(*nanos, *offset))
+            }
+            OpaqueValue::Duration(nanos) => f.write_str(&timestamps::format_duration(*nanos)),
+            OpaqueValue::Url(url) => url.fmt(f),
+            OpaqueValue::Ip(ip) => ip.fmt(f),
+            OpaqueValue::Cidr(address, bits) => write!(f, "{address}/{bits}"),
+            OpaqueValue::Semver(version) => version.fmt(f),
+            OpaqueValue::Check(_) | OpaqueValue::Decision(_) | OpaqueValue::Format(_) => {
                 f.write_str(self.type_name())
             }
         }

@@ -9,66 +9,65 @@ use std::sync::Arc;
 
 use regex_lite::Regex;
 
-use super::evaluate::Outcome;
+use super::evaluate::EvalResult;
 use super::value::Value;
 use crate::kernel::OrderedMap;
 
-/// Reads a pattern.
+/// Compiles a regular expression in RE2 syntax.
 ///
-/// Errors: what is wrong with it, or what of it is not simulated, see [`is_beyond`].
-pub fn pattern(text: &str) -> Result<Regex, String> {
-    let Some(own) = re2_to_regex_lite::translated(text)? else {
+/// Errors: the pattern is invalid or uses an unsimulated feature; see [`is_unsimulated_regex_error`].
+pub fn compile_regex(text: &str) -> Result<Regex, String> {
+    let Some(source) = re2_to_regex_lite::translate(text)? else {
         return Err("classes of Unicode are not simulated".to_owned());
     };
-    // Go can read it; so it is only too large here.
-    Regex::new(&own).map_err(|why| format!("not simulated: {why}"))
+    // The pattern is valid in Go, so an error here means that it is too large.
+    Regex::new(&source).map_err(|error| format!("not simulated: {error}"))
 }
 
-/// So many patterns are kept.
-const KEPT_MAX: usize = 100;
+const CACHE_CAPACITY: usize = 100;
 
-/// A pattern as it was read, or why it cannot be.
-type Read = Result<Arc<Regex>, String>;
+type CompiledRegex = Result<Arc<Regex>, String>;
 
-/// The patterns that one expression has read: a loop needs them again and again.
+/// Caches compiled patterns during one evaluation, because loops reuse them.
 #[derive(Default)]
-pub(super) struct Patterns(Cell<OrderedMap<Arc<str>, Read>>);
+pub(super) struct RegexCache(Cell<OrderedMap<Arc<str>, CompiledRegex>>);
 
-impl Patterns {
-    /// Reads a pattern, if it is a new one.
+impl RegexCache {
+    /// Returns the cached pattern, compiling it on first use.
     ///
-    /// Errors: see [`pattern`].
-    fn get(&self, text: &Arc<str>) -> Read {
-        let mut all = self.0.take();
-        if all.len() >= KEPT_MAX && !all.contains_key(text) {
-            all.clear();
+    /// Errors: see [`compile_regex`].
+    fn get(&self, text: &Arc<str>) -> CompiledRegex {
+        let mut cache = self.0.take();
+        if cache.len() >= CACHE_CAPACITY && !cache.contains_key(text) {
+            cache.clear();
         }
-        let found = all.entry(text.clone()).or_insert_with(|| pattern(text).map(Arc::new)).clone();
-        self.0.set(all);
-        found
+        let regex =
+            cache.entry(text.clone()).or_insert_with(|| compile_regex(text).map(Arc::new)).clone();
+        self.0.set(cache);
+        regex
     }
 }
 
-/// Whether a pattern fails only here: Go can read classes of Unicode.
+/// Whether the error is for a pattern that Go accepts, such as one with Unicode classes.
 #[must_use]
-pub fn is_beyond(why: &str) -> bool {
-    !why.starts_with(re2_to_regex_lite::FAILED)
+pub fn is_unsimulated_regex_error(error: &str) -> bool {
+    !error.starts_with(re2_to_regex_lite::ERROR_PREFIX)
 }
 
-/// Calls a function that searches a text; none when there is none for these values.
-pub(super) fn call(name: &str, args: &[Value], known: &Patterns) -> Option<Outcome> {
-    let [Value::Text(own), Value::Text(text), rest @ ..] = args else { return None };
-    let most = match (name, rest) {
+/// Calls a regular expression function. Returns `None` if no overload matches.
+pub(super) fn call(name: &str, args: &[Value], cache: &RegexCache) -> Option<EvalResult> {
+    let [Value::Text(input), Value::Text(text), rest @ ..] = args else { return None };
+    let max = match (name, rest) {
         ("matches" | "find" | "findAll", []) => usize::MAX,
-        // Below 0 there is no end.
-        ("findAll", [Value::Int(most)]) => usize::try_from(*most).unwrap_or(usize::MAX),
+        // A negative limit means no limit.
+        ("findAll", [Value::Int(max)]) => usize::try_from(*max).unwrap_or(usize::MAX),
         _ => return None,
     };
-    Some(known.get(text).map(|pattern| match name {
-        "matches" => Value::Bool(pattern.is_match(own)),
-        "find" => Value::text(pattern.find(own).map_or("", |found| found.as_str())),
+    Some(cache.get(text).map(|pattern| match name {
+        "matches" => Value::Bool(pattern.is_match(input)),
+        "find" => Value::text(pattern.find(input).map_or("", |found| found.as_str())),
         _ => {
-            let found = pattern.find_iter(own).take(most);
+            let found = pattern.find_iter(input).take(max);
             Value::list(found.map(|found| Value::text(found.as_str())).collect())
         }
     }))
@@ -79,8 +78,8 @@ mod tests {
     use super::*;
 
     #[test]
-    fn patterns_are_read_as_go_reads_them() {
-        for (text, fitting, other) in [
+    fn patterns_match_like_go() {
+        for (text, matching, other) in [
             (r"^[\w-.:/]+$", "a-b.c:/", "a b"),
             (r"^[a-z\d-_]+$", "a-1_", "a+"),
             ("^{a}{2}$", "{a}}", "a"),
@@ -96,14 +95,14 @@ mod tests {
             ("^(a|b|)?c{0,2}$", "bcc", "bccc"),
             ("^a(?)b$", "ab", "a"),
         ] {
-            let own = pattern(text).expect(text);
-            assert!(own.is_match(fitting) && !own.is_match(other), "{text}");
+            let regex = compile_regex(text).expect(text);
+            assert!(regex.is_match(matching) && !regex.is_match(other), "{text}");
         }
     }
 
     #[test]
-    fn only_what_go_refuses_is_an_error() {
-        for (text, wanted) in [
+    fn invalid_patterns_return_go_errors() {
+        for (text, expected) in [
             ("x++", "invalid nested repetition operator: `++`"),
             ("ax*{2}?b", "invalid nested repetition operator: `*{2}?`"),
             ("*", "missing argument to repetition operator: `*`"),
@@ -124,11 +123,14 @@ mod tests {
             (r"\x{}", r"invalid escape sequence: `\x{}`"),
             ("a\\", "trailing backslash at end of expression: ``"),
         ] {
-            let why = pattern(text).err();
-            assert_eq!(why, Some(format!("error parsing regexp: {wanted}")), "{text}");
+            let error = compile_regex(text).err();
+            assert_eq!(error, Some(format!("error parsing regexp: {expected}")), "{text}");
         }
         for text in [r"^\pL+$", r"[\p{Greek}a]", r"\P{^Lu}"] {
-            assert!(pattern(text).is_err_and(|why| is_beyond(&why)), "{text}");
+            assert!(
+                compile_regex(text).is_err_and(|error| is_unsimulated_regex_error(&error)),
+                "{text}"
+            );
         }
     }
 }

@@ -1,10 +1,10 @@
 //! The runtime cost of an expression as Kubernetes counts it, which bounds every evaluation.
 //!
-//! A name or a field costs 1, a list 10, a map 30, and a function what it has to walk through.
+//! An identifier or field access costs 1, a list 10 and a map 30. A function's cost depends on the data that
+//! it traverses.
 //!
-//! Simplified: lengths are counted in bytes. What Kubernetes gives away, though it takes time and memory,
-//! has a price here, too: a long text that `format` makes, long lists that are joined, deep values that
-//! are compared.
+//! Simplified: lengths are counted in bytes. Some operations that are free in Kubernetes are charged here,
+//! because they take time and memory: long `format` results, list concatenation and deep comparisons.
 //! Source: google/cel-go:interpreter/runtimecost.go, common/cost.go, ext/{lists,sets}.go;
 //! kubernetes/apiserver:pkg/cel/library/cost.go, pkg/cel/environment/base.go, pkg/apis/cel/config.go.
 
@@ -13,99 +13,96 @@ use std::cell::Cell;
 use ::cel::common::ast::{CallExpr, EntryExpr, Expr, IdedExpr, operators};
 
 use super::Variables;
-use super::regexp::Patterns;
+use super::regexp::RegexCache;
 use super::value::Value;
 
-/// What one expression may cost. Source: kubernetes/apiserver:pkg/apis/cel/config.go `PerCallLimit`.
-pub(super) const CALL_MAX: u64 = 1_000_000;
+/// The cost limit of one expression. Source: kubernetes/apiserver:pkg/apis/cel/config.go `PerCallLimit`.
+pub(super) const PER_CALL_LIMIT: u64 = 1_000_000;
 
-/// What the expressions of a policy or of a custom resource may cost together.
+/// The total cost budget for the expressions of a policy or custom resource.
 /// Source: as above, `RuntimeCELCostBudget`.
 pub const BUDGET: u64 = 10_000_000;
 
-/// What the conditions may cost together that tell whether a policy or a webhook is asked.
+/// The total cost budget for the match conditions of a policy or webhook.
 /// Source: as above, `RuntimeCELCostBudgetMatchConditions`.
 pub const CONDITIONS_BUDGET: u64 = 2_500_000;
 
-/// What is said of an expression that is too dear.
+/// The error message for an expression that exceeds the cost limit.
 pub const EXCEEDED: &str = "operation cancelled: actual cost limit exceeded";
 
-pub(super) const LIST: u64 = 10;
-pub(super) const MAP: u64 = 30;
-pub(super) const STRUCT: u64 = 40;
+pub(super) const LIST_COST: u64 = 10;
+pub(super) const MAP_COST: u64 = 30;
+pub(super) const STRUCT_COST: u64 = 40;
 
-/// Deeper values than this are too dear for everything.
-pub(super) const WEIGHT_MAX: usize = 10_000_000;
+/// A value with this many nested values always exceeds the cost limit.
+pub(super) const MAX_NODE_COUNT: usize = 10_000_000;
 
-/// One expression at work: what it can name, and what it has cost so far.
-pub(super) struct Run<'a> {
+/// The state of one evaluation: its variables and the cost so far.
+pub(super) struct EvalContext<'a> {
     pub(super) variables: &'a dyn Variables,
-    pub(super) patterns: Patterns,
+    pub(super) patterns: RegexCache,
     spent: Cell<u64>,
 }
 
-impl<'a> Run<'a> {
-    pub(super) fn new(variables: &'a dyn Variables) -> Run<'a> {
-        Run { variables, patterns: Patterns::default(), spent: Cell::new(0) }
+impl<'a> EvalContext<'a> {
+    pub(super) fn new(variables: &'a dyn Variables) -> EvalContext<'a> {
+        EvalContext { variables, patterns: RegexCache::default(), spent: Cell::new(0) }
     }
 
-    /// What it has cost.
     pub(super) fn spent(&self) -> u64 {
         self.spent.get()
     }
 
-    /// Counts a cost.
+    /// Adds to the cost.
     ///
-    /// Errors: that is too much. Nothing makes up for it: whoever forgives failures asks
-    /// [`Run::check`], too.
+    /// Errors: the cost limit is exceeded. This is fatal, so callers that ignore errors must also call
+    /// [`EvalContext::check_limit`].
     pub(super) fn spend(&self, cost: u64) -> Result<(), String> {
         self.spent.set(self.spent.get().saturating_add(cost));
-        self.check()
+        self.check_limit()
     }
 
-    /// Takes back the cost of a name that is no step of its own.
+    /// Refunds the cost of an identifier that is not evaluated as a separate step.
     pub(super) fn refund(&self) {
-        if self.check().is_ok() {
+        if self.check_limit().is_ok() {
             self.spent.set(self.spent.get().saturating_sub(1));
         }
     }
 
-    /// Errors: it has cost too much.
-    pub(super) fn check(&self) -> Result<(), String> {
-        if self.spent.get() > CALL_MAX { Err(EXCEEDED.to_owned()) } else { Ok(()) }
+    /// Fails if the cost limit is exceeded.
+    pub(super) fn check_limit(&self) -> Result<(), String> {
+        if self.spent.get() > PER_CALL_LIMIT { Err(EXCEEDED.to_owned()) } else { Ok(()) }
     }
 
-    /// Hears of a failure. One that says that something is too dear ends everything.
-    ///
-    /// Errors: it does.
-    pub(super) fn give_up(&self, why: &str) -> Result<(), String> {
-        if why == EXCEEDED { self.spend(CALL_MAX + 1) } else { Ok(()) }
+    /// Exhausts the budget and fails if `error` is the cost limit error.
+    pub(super) fn abort_if_cost_exceeded(&self, error: &str) -> Result<(), String> {
+        if error == EXCEEDED { self.spend(PER_CALL_LIMIT + 1) } else { Ok(()) }
     }
 }
 
-/// Whether an expression is a name, or a way from a name to something in it.
+/// Whether an expression is an identifier, a field selection or an index operation.
 pub(super) fn is_path(tree: &IdedExpr) -> bool {
-    if let Expr::Call(own) = &tree.expr {
+    if let Expr::Call(call) = &tree.expr {
         let steps = [operators::INDEX, operators::OPT_INDEX, operators::OPT_SELECT];
-        return steps.contains(&own.func_name.as_str());
+        return steps.contains(&call.func_name.as_str());
     }
-    let is_test = matches!(&tree.expr, Expr::Select(own) if own.test);
+    let is_test = matches!(&tree.expr, Expr::Select(select) if select.test);
     matches!(tree.expr, Expr::Ident(_) | Expr::Select(_)) && !is_test
 }
 
-/// Whether an expression is worked out once and for all, before it costs anything.
+/// Whether an expression is constant-folded and so has no runtime cost.
 ///
 /// Source: google/cel-go:interpreter/decorators.go `decOptimize`.
 pub(super) fn is_constant(tree: &IdedExpr) -> bool {
     let is_pair = |entry: &EntryExpr| match entry {
-        EntryExpr::MapEntry(own) => is_constant(&own.key) && is_constant(&own.value),
+        EntryExpr::MapEntry(pair) => is_constant(&pair.key) && is_constant(&pair.value),
         EntryExpr::StructField(_) => false,
     };
     match &tree.expr {
         Expr::Literal(_) => true,
-        Expr::List(own) => own.elements.iter().all(is_constant),
-        Expr::Map(own) => own.entries.iter().all(|entry| is_pair(&entry.expr)),
-        Expr::Call(own) => is_done(own),
+        Expr::List(list) => list.elements.iter().all(is_constant),
+        Expr::Map(map) => map.entries.iter().all(|entry| is_pair(&entry.expr)),
+        Expr::Call(call) => is_constant_conversion(call),
         Expr::Unspecified
         | Expr::Ident(_)
         | Expr::Select(_)
@@ -114,10 +111,10 @@ pub(super) fn is_constant(tree: &IdedExpr) -> bool {
     }
 }
 
-/// Whether a call makes another type of a constant: `timestamp('2026-01-01T00:00:00Z')`.
+/// Whether a call is a type conversion of a constant, such as `timestamp('2026-01-01T00:00:00Z')`.
 ///
 /// Source: google/cel-go:common/overloads/overloads.go `IsTypeConversionFunction`.
-pub(super) fn is_done(own: &CallExpr) -> bool {
+pub(super) fn is_constant_conversion(call: &CallExpr) -> bool {
     let names = [
         "bool",
         "bytes",
@@ -130,23 +127,23 @@ pub(super) fn is_done(own: &CallExpr) -> bool {
         "type",
         "uint",
     ];
-    let [only] = own.args.as_slice() else { return false };
-    own.target.is_none() && names.contains(&own.func_name.as_str()) && is_constant(only)
+    let [arg] = call.args.as_slice() else { return false };
+    call.target.is_none() && names.contains(&call.func_name.as_str()) && is_constant(arg)
 }
 
-fn tenth(size: usize) -> u64 {
+fn scan_cost(size: usize) -> u64 {
     size.div_ceil(10) as u64
 }
 
-/// How much there is of a value: letters, items; 1 of everything else.
-fn size(own: &Value) -> usize {
-    match own {
-        Value::Text(own) => own.len(),
-        Value::Bytes(own) => own.len(),
-        Value::List(own) => own.len(),
-        Value::Map(own) => own.len(),
-        Value::Optional(Some(own)) => size(own),
-        Value::Special(own) => own.bytes(),
+/// Returns the length of a string or collection, or 1 for other values.
+fn size(value: &Value) -> usize {
+    match value {
+        Value::Text(text) => text.len(),
+        Value::Bytes(bytes) => bytes.len(),
+        Value::List(list) => list.len(),
+        Value::Map(map) => map.len(),
+        Value::Optional(Some(value)) => size(value),
+        Value::Special(value) => value.cost_size(),
         Value::Null
         | Value::Bool(_)
         | Value::Int(_)
@@ -158,68 +155,68 @@ fn size(own: &Value) -> usize {
     }
 }
 
-/// How many values there are in a value, itself among them; beyond `most` nobody counts on.
-pub(super) fn weight(own: &Value, most: usize) -> usize {
+/// Counts a value and all values nested in it, stopping at `max`.
+pub(super) fn count_nodes(value: &Value, max: usize) -> usize {
     let mut count = 1;
-    let mut add = |own: &Value| {
-        count += weight(own, most.saturating_sub(count));
-        count < most
+    let mut add = |value: &Value| {
+        count += count_nodes(value, max.saturating_sub(count));
+        count < max
     };
-    if let Value::List(all) = own {
-        all.iter().all(&mut add);
-    } else if let Value::Map(all) = own {
-        all.values().all(&mut add);
-    } else if let Value::Optional(Some(own)) = own {
-        add(own);
+    if let Value::List(list) = value {
+        list.iter().all(&mut add);
+    } else if let Value::Map(map) = value {
+        map.values().all(&mut add);
+    } else if let Value::Optional(Some(value)) = value {
+        add(value);
     }
     count
 }
 
-/// What it costs to find one value in others: deep ones cost more.
-fn compared(own: &Value) -> u64 {
-    (weight(own, WEIGHT_MAX) / 10) as u64
+/// The cost of one comparison with `value`, which grows with its number of nested values.
+fn comparison_cost(value: &Value) -> u64 {
+    (count_nodes(value, MAX_NODE_COUNT) / 10) as u64
 }
 
-/// What it costs to compare two deep values: the smaller one decides.
-fn alike(a: &Value, b: &Value) -> u64 {
-    const FEW: usize = 100;
-    let few = weight(a, FEW).min(weight(b, FEW));
-    if few < FEW { (few / 10) as u64 } else { compared(a).min(compared(b)) }
+/// The cost of a deep comparison, determined by the smaller value.
+fn equality_cost(a: &Value, b: &Value) -> u64 {
+    const SMALL: usize = 100;
+    let nodes = count_nodes(a, SMALL).min(count_nodes(b, SMALL));
+    if nodes < SMALL { (nodes / 10) as u64 } else { comparison_cost(a).min(comparison_cost(b)) }
 }
 
-/// A walk through everything in a value.
+/// The cost of traversing a whole value.
 ///
 /// Source: kubernetes/apiserver:pkg/cel/library/cost.go `traversalCost`.
-fn traversal(own: &Value) -> u64 {
-    if let Value::Text(_) | Value::Bytes(_) = own {
-        (size(own) / 10) as u64
-    } else if let Value::List(all) = own {
-        let sum = all.iter().map(traversal).fold(0, u64::saturating_add);
-        sum.max((all.len() / 10) as u64)
-    } else if let Value::Map(all) = own {
-        let pairs = all.iter().map(|(key, own)| traversal(&key.value()) + traversal(own));
+fn traversal_cost(value: &Value) -> u64 {
+    if let Value::Text(_) | Value::Bytes(_) = value {
+        (size(value) / 10) as u64
+    } else if let Value::List(list) = value {
+        let sum = list.iter().map(traversal_cost).fold(0, u64::saturating_add);
+        sum.max((list.len() / 10) as u64)
+    } else if let Value::Map(map) = value {
+        let pairs =
+            map.iter().map(|(key, value)| traversal_cost(&key.to_value()) + traversal_cost(value));
         pairs.fold(0, u64::saturating_add)
     } else {
         1
     }
 }
 
-/// What a search by a pattern costs.
-fn searched(text: usize, pattern: usize) -> u64 {
-    tenth(text + 1).saturating_mul(pattern.div_ceil(4) as u64)
+fn regex_cost(text: usize, pattern: usize) -> u64 {
+    scan_cost(text + 1).saturating_mul(pattern.div_ceil(4) as u64)
 }
 
-/// The cost of a function or an operator, as far as it can be told before it is called.
-pub(super) fn price(name: &str, args: &[Value]) -> u64 {
-    let of = |place: usize| args.get(place).map_or(0, size);
-    let text = || matches!(args.first(), Some(Value::Text(_)));
+/// The part of a call's cost that is known from its arguments.
+pub(super) fn call_cost(name: &str, args: &[Value]) -> u64 {
+    let len = |index: usize| args.get(index).map_or(0, size);
+    let is_text = || matches!(args.first(), Some(Value::Text(_)));
     match (name, args) {
         (
             operators::EQUALS | operators::NOT_EQUALS,
             [Value::Special(_) | Value::Quantity(_), _],
         ) => 1,
         (operators::EQUALS | operators::NOT_EQUALS, [a, b]) => {
-            tenth(size(a).min(size(b))).max(alike(a, b))
+            scan_cost(size(a).min(size(b))).max(equality_cost(a, b))
         }
         (
             operators::LESS
@@ -227,40 +224,41 @@ pub(super) fn price(name: &str, args: &[Value]) -> u64 {
             | operators::GREATER
             | operators::GREATER_EQUALS,
             [a @ (Value::Text(_) | Value::Bytes(_)), b],
-        ) => tenth(size(a).min(size(b))),
-        (operators::ADD, [a @ (Value::Text(_) | Value::Bytes(_)), b]) => tenth(size(a) + size(b)),
-        (operators::IN, [own, Value::List(all)]) => {
-            (all.len() as u64).saturating_mul(compared(own).max(1))
+        ) => scan_cost(size(a).min(size(b))),
+        (operators::ADD, [a @ (Value::Text(_) | Value::Bytes(_)), b]) => {
+            scan_cost(size(a) + size(b))
         }
-        ("startsWith" | "endsWith" | "bytes" | "strings.quote" | "format", [..]) if text() => {
-            tenth(of(0))
+        (operators::IN, [value, Value::List(list)]) => {
+            (list.len() as u64).saturating_mul(comparison_cost(value).max(1))
         }
-        ("string", [Value::Bytes(own)]) => tenth(own.len()),
+        ("startsWith" | "endsWith" | "bytes" | "strings.quote" | "format", [..]) if is_text() => {
+            scan_cost(len(0))
+        }
+        ("string", [Value::Bytes(bytes)]) => scan_cost(bytes.len()),
         ("contains", [Value::Text(a), Value::Text(b)]) => {
-            tenth(a.len()).saturating_mul(tenth(b.len()))
+            scan_cost(a.len()).saturating_mul(scan_cost(b.len()))
         }
-        ("matches" | "find" | "findAll", [_, _, ..]) => searched(of(0), of(1)),
-        // The longest pattern of a format has about so many letters.
-        ("validate", [_, _]) => searched(of(1), 60),
-        _ => of_library(name, args),
+        ("matches" | "find" | "findAll", [_, _, ..]) => regex_cost(len(0), len(1)),
+        // 60 is about the length of the longest format pattern.
+        ("validate", [_, _]) => regex_cost(len(1), 60),
+        _ => library_call_cost(name, args),
     }
 }
 
-/// The same for functions of Kubernetes and of extensions.
-fn of_library(name: &str, args: &[Value]) -> u64 {
-    let of = |place: usize| args.get(place).map_or(0, size);
+fn library_call_cost(name: &str, args: &[Value]) -> u64 {
+    let len = |index: usize| args.get(index).map_or(0, size);
     let square = || {
-        let inner = args.first().map_or(0, compared).max(of(0) as u64);
-        (of(0) as u64).saturating_mul(inner).saturating_mul(2)
+        let inner = args.first().map_or(0, comparison_cost).max(len(0) as u64);
+        (len(0) as u64).saturating_mul(inner).saturating_mul(2)
     };
     match name {
-        // So an expression can ask twice.
+        // This allows two checks per expression.
         "check" => 350_000,
         "fieldSelector" | "labelSelector" => {
-            LIST + tenth(of(1)) + (of(1) as u64).div_ceil(2) * (LIST + STRUCT)
+            LIST_COST + scan_cost(len(1)) + (len(1) as u64).div_ceil(2) * (LIST_COST + STRUCT_COST)
         }
         "isSorted" | "sum" | "max" | "min" | "indexOf" | "lastIndexOf" | "includes" => {
-            args.first().map_or(1, traversal)
+            args.first().map_or(1, traversal_cost)
         }
         "url"
         | "lowerAscii"
@@ -276,32 +274,37 @@ fn of_library(name: &str, args: &[Value]) -> u64 {
         | "quantity"
         | "isQuantity"
         | "semver"
-        | "isSemver" => tenth(of(0)),
-        "replace" | "split" | "ip.isCanonical" => tenth(of(0) * 2),
-        "containsIP" | "containsCIDR" => tenth(of(0) * 2) + tenth(of(1)),
-        "sort" | "distinct" => square().saturating_add(1 + LIST),
+        | "isSemver" => scan_cost(len(0)),
+        "replace" | "split" | "ip.isCanonical" => scan_cost(len(0) * 2),
+        "containsIP" | "containsCIDR" => scan_cost(len(0) * 2) + scan_cost(len(1)),
+        "sort" | "distinct" => square().saturating_add(1 + LIST_COST),
         "flatten" => {
-            let depth = if let Some(Value::Int(own)) = args.get(1) { *own } else { 1 };
-            u64::try_from(depth).unwrap_or(0).saturating_mul(of(0) as u64).saturating_add(1 + LIST)
+            let depth = if let Some(Value::Int(depth)) = args.get(1) { *depth } else { 1 };
+            u64::try_from(depth)
+                .unwrap_or(0)
+                .saturating_mul(len(0) as u64)
+                .saturating_add(1 + LIST_COST)
         }
-        "sets.contains" | "sets.intersects" => (of(0) as u64).saturating_mul(of(1) as u64) + 1,
-        "sets.equivalent" => (of(0) as u64).saturating_mul(of(1) as u64).saturating_mul(2) + 1,
-        // What these make is paid for when it is there.
+        "sets.contains" | "sets.intersects" => (len(0) as u64).saturating_mul(len(1) as u64) + 1,
+        "sets.equivalent" => (len(0) as u64).saturating_mul(len(1) as u64).saturating_mul(2) + 1,
+        // These are charged by the size of their result.
         "join" | "lists.range" | "slice" => 0,
-        // Letters are counted one by one.
-        _ if matches!(args.first(), Some(Value::Text(_))) => 1_u64.max(of(0) as u64 / 100),
+        // Counting characters takes linear time.
+        _ if matches!(args.first(), Some(Value::Text(_))) => 1_u64.max(len(0) as u64 / 100),
         _ => 1,
     }
 }
 
-/// The cost of what a function has made, if that is more than its price.
-pub(super) fn made(name: &str, result: &Value) -> u64 {
+/// The cost of a call based on its result. Applies if it is higher than `call_cost`.
+pub(super) fn result_cost(name: &str, result: &Value) -> u64 {
     match (name, result) {
-        ("join", Value::Text(own)) => tenth(own.len() * 2),
-        ("lists.range" | "slice" | "reverse", Value::List(own)) => own.len() as u64 + 1 + LIST,
-        ("findAll" | "split", Value::List(own)) => (own.len() / 2) as u64,
-        ("format" | "replace", Value::Text(own)) => (own.len() / 10) as u64,
-        (operators::ADD, Value::List(own)) => (own.len() / 4) as u64,
+        ("join", Value::Text(text)) => scan_cost(text.len() * 2),
+        ("lists.range" | "slice" | "reverse", Value::List(list)) => {
+            list.len() as u64 + 1 + LIST_COST
+        }
+        ("findAll" | "split", Value::List(list)) => (list.len() / 2) as u64,
+        ("format" | "replace", Value::Text(text)) => (text.len() / 10) as u64,
+        (operators::ADD, Value::List(list)) => (list.len() / 4) as u64,
         _ => 0,
     }
 }
@@ -321,17 +324,17 @@ mod tests {
         }
     }
 
-    fn count(text: &str) -> (Result<Value, String>, u64) {
+    fn eval_with_cost(text: &str) -> (Result<Value, String>, u64) {
         let object = json!({"a": {"b": "0"}, "of": {"x": 4}, "name": "web"});
         let expression = Expression::read(text).expect("an expression");
         expression.count(&Object(Value::from(&object)))
     }
 
-    /// The numbers of google/cel-go:interpreter/runtimecost_test.go, without the lists that Kubernetes
-    /// works out beforehand.
+    /// The expected costs are from google/cel-go:interpreter/runtimecost_test.go, minus the lists that
+    /// Kubernetes constant-folds.
     #[test]
-    fn costs_are_those_that_upstream_counts() {
-        for (text, wanted) in [
+    fn costs_match_upstream() {
+        for (text, expected) in [
             ("[1, 2, 3].all(x, true)", 10),
             ("[1, 2, 3, 4, 5].map(x, x)", 66),
             ("[1, 2, 3, 4, 5].filter(x, x % 2 == 0)", 42),
@@ -344,14 +347,14 @@ mod tests {
             ("[1, 2].transformList(i, v, v + 1)", 29),
             ("timestamp('2026-01-01T00:00:00Z') > timestamp('2025-01-01T00:00:00Z')", 1),
         ] {
-            let (found, cost) = count(text);
-            assert!(found.is_ok(), "{text}: {found:?}");
-            assert_eq!(cost, wanted, "{text}");
+            let (result, cost) = eval_with_cost(text);
+            assert!(result.is_ok(), "{text}: {result:?}");
+            assert_eq!(cost, expected, "{text}");
         }
     }
 
     #[test]
-    fn nothing_works_for_ever() {
+    fn expensive_expressions_hit_the_cost_limit() {
         let doubled = format!("[[1]]{}", ".map(x, [x, x])".repeat(40));
         for text in [
             "lists.range(9999).all(x, lists.range(9999).all(y, true))",
@@ -365,10 +368,11 @@ mod tests {
             &format!("'%s'.format([{doubled}]) == ''"),
             &format!("{doubled} == {doubled}"),
         ] {
-            let found = count(text).0.map(|own| own.to_string());
-            let is_decided = text.starts_with("true ||");
-            let wanted = if is_decided { Ok("true".to_owned()) } else { Err(EXCEEDED.to_owned()) };
-            assert_eq!(found, wanted, "{text}");
+            let result = eval_with_cost(text).0.map(|value| value.to_string());
+            let short_circuits = text.starts_with("true ||");
+            let expected =
+                if short_circuits { Ok("true".to_owned()) } else { Err(EXCEEDED.to_owned()) };
+            assert_eq!(result, expected, "{text}");
         }
     }
 }

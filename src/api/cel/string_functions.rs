@@ -2,95 +2,99 @@
 //!
 //! Source: google/cel-go:ext/strings.go.
 
-use super::evaluate::{Outcome, no_overload};
-use super::functions::{LENGTH_MAX, too_dear};
+use super::evaluate::{EvalResult, no_overload};
+use super::functions::{MAX_STRING_LEN, cost_exceeded};
 use super::string_format;
 use super::value::Value;
 
-/// Calls a function on text; none when there is none for these values.
-pub(super) fn call(name: &str, args: &[Value]) -> Option<Outcome> {
-    let [Value::Text(own), rest @ ..] = args else {
-        return if let ("join", [Value::List(all), rest @ ..]) = (name, args) {
-            Some(join(all, rest))
+/// Calls a string function. Returns `None` if no overload matches.
+pub(super) fn call(name: &str, args: &[Value]) -> Option<EvalResult> {
+    let [Value::Text(input), rest @ ..] = args else {
+        return if let ("join", [Value::List(items), rest @ ..]) = (name, args) {
+            Some(join(items, rest))
         } else {
             None
         };
     };
     let text = |text: &str| Ok(Value::text(text));
     Some(match (name, rest) {
-        ("contains", [Value::Text(it)]) => Ok(Value::Bool(own.contains(&**it))),
-        ("startsWith", [Value::Text(it)]) => Ok(Value::Bool(own.starts_with(&**it))),
-        ("endsWith", [Value::Text(it)]) => Ok(Value::Bool(own.ends_with(&**it))),
-        ("lowerAscii", []) => text(&own.to_ascii_lowercase()),
-        ("upperAscii", []) => text(&own.to_ascii_uppercase()),
-        ("trim", []) => text(own.trim()),
-        ("reverse", []) => text(&own.chars().rev().collect::<String>()),
+        ("contains", [Value::Text(needle)]) => Ok(Value::Bool(input.contains(&**needle))),
+        ("startsWith", [Value::Text(needle)]) => Ok(Value::Bool(input.starts_with(&**needle))),
+        ("endsWith", [Value::Text(needle)]) => Ok(Value::Bool(input.ends_with(&**needle))),
+        ("lowerAscii", []) => text(&input.to_ascii_lowercase()),
+        ("upperAscii", []) => text(&input.to_ascii_uppercase()),
+        ("trim", []) => text(input.trim()),
+        ("reverse", []) => text(&input.chars().rev().collect::<String>()),
         ("replace", [Value::Text(from), Value::Text(to), ..])
-            if own.len() + own.matches(&**from).count().saturating_mul(to.len()) > LENGTH_MAX =>
+            if input.len() + input.matches(&**from).count().saturating_mul(to.len())
+                > MAX_STRING_LEN =>
         {
-            too_dear()
+            cost_exceeded()
         }
-        ("replace", [Value::Text(from), Value::Text(to)]) => text(&own.replace(&**from, to)),
-        // Below 0 there is no end, here and where a text is split.
-        ("replace", [Value::Text(from), Value::Text(to), Value::Int(most)]) => {
-            let most = usize::try_from(*most).unwrap_or(usize::MAX);
-            text(&own.replacen(&**from, to, most))
+        ("replace", [Value::Text(from), Value::Text(to)]) => text(&input.replace(&**from, to)),
+        // A negative limit means no limit, also for `split`.
+        ("replace", [Value::Text(from), Value::Text(to), Value::Int(max)]) => {
+            let max = usize::try_from(*max).unwrap_or(usize::MAX);
+            text(&input.replacen(&**from, to, max))
         }
-        ("split", [Value::Text(by)]) => Ok(split(own, by, usize::MAX)),
-        ("split", [Value::Text(by), Value::Int(most)]) => {
-            Ok(split(own, by, usize::try_from(*most).unwrap_or(usize::MAX)))
+        ("split", [Value::Text(separator)]) => Ok(split(input, separator, usize::MAX)),
+        ("split", [Value::Text(separator), Value::Int(max)]) => {
+            Ok(split(input, separator, usize::try_from(*max).unwrap_or(usize::MAX)))
         }
-        ("strings.quote", []) => text(&quoted(own)),
-        ("indexOf", [Value::Text(it)]) => first_place(own, it, 0),
-        ("indexOf", [Value::Text(it), Value::Int(from)]) => first_place(own, it, *from),
-        ("lastIndexOf", [Value::Text(it)]) if it.is_empty() => Ok(place(own, Some(own.len()))),
-        ("lastIndexOf", [Value::Text(it)]) => Ok(place(own, own.rfind(&**it))),
-        ("lastIndexOf", [Value::Text(it), Value::Int(to)]) => last_place(own, it, *to),
-        ("charAt", [Value::Int(at)]) => char_at(own, *at),
-        ("substring", [Value::Int(from)]) => part(own, *from, None),
-        ("substring", [Value::Int(from), Value::Int(to)]) => part(own, *from, Some(*to)),
-        ("format", [Value::List(all)]) => string_format::format(own, all),
-        ("jsonpatch.escapeKey", []) => text(&own.replace('~', "~0").replace('/', "~1")),
+        ("strings.quote", []) => text(&quote(input)),
+        ("indexOf", [Value::Text(needle)]) => index_of(input, needle, 0),
+        ("indexOf", [Value::Text(needle), Value::Int(from)]) => index_of(input, needle, *from),
+        ("lastIndexOf", [Value::Text(needle)]) if needle.is_empty() => {
+            Ok(char_index(input, Some(input.len())))
+        }
+        ("lastIndexOf", [Value::Text(needle)]) => Ok(char_index(input, input.rfind(&**needle))),
+        ("lastIndexOf", [Value::Text(needle), Value::Int(to)]) => last_index_of(input, needle, *to),
+        ("charAt", [Value::Int(at)]) => char_at(input, *at),
+        ("substring", [Value::Int(from)]) => substring(input, *from, None),
+        ("substring", [Value::Int(from), Value::Int(to)]) => substring(input, *from, Some(*to)),
+        ("format", [Value::List(items)]) => string_format::format(input, items),
+        ("jsonpatch.escapeKey", []) => text(&input.replace('~', "~0").replace('/', "~1")),
         _ => return None,
     })
 }
 
-fn join(all: &[Value], rest: &[Value]) -> Outcome {
-    let between: &str = match rest {
+fn join(items: &[Value], rest: &[Value]) -> EvalResult {
+    let separator: &str = match rest {
         [] => "",
-        [Value::Text(between)] => between,
+        [Value::Text(separator)] => separator,
         _ => return no_overload(),
     };
-    let mut texts = Vec::with_capacity(all.len());
-    for own in all {
-        let Some(text) = own.as_text() else { return Err(format!("join: invalid input: {own}")) };
+    let mut texts = Vec::with_capacity(items.len());
+    for item in items {
+        let Some(text) = item.as_text() else { return Err(format!("join: invalid input: {item}")) };
         texts.push(text);
     }
-    if texts.iter().map(|text| text.len() + between.len()).sum::<usize>() > LENGTH_MAX {
-        return too_dear();
+    if texts.iter().map(|text| text.len() + separator.len()).sum::<usize>() > MAX_STRING_LEN {
+        return cost_exceeded();
     }
-    Ok(Value::text(&texts.join(between)))
+    Ok(Value::text(&texts.join(separator)))
 }
 
-/// At most so many parts; the last one has all the rest. By nothing it is split into letters.
-fn split(text: &str, by: &str, most: usize) -> Value {
-    let mut parts: Vec<Value> = if by.is_empty() {
-        let starts = text.char_indices().take(most).map(|(byte, _)| byte);
+/// Splits into at most `max` parts, with the remainder in the last. An empty separator splits into
+/// characters.
+fn split(text: &str, separator: &str, max: usize) -> Value {
+    let mut parts: Vec<Value> = if separator.is_empty() {
+        let starts = text.char_indices().take(max).map(|(byte, _)| byte);
         let starts: Vec<usize> = starts.collect();
         let ends = starts.iter().copied().skip(1).chain([text.len()]);
         starts.iter().zip(ends).map(|(from, to)| Value::text(&text[*from..to])).collect()
     } else {
-        text.splitn(most, by).map(Value::text).collect()
+        text.splitn(max, separator).map(Value::text).collect()
     };
-    parts.truncate(most);
+    parts.truncate(max);
     Value::list(parts)
 }
 
-/// In quotes, with everything escaped that CEL would not print.
-fn quoted(text: &str) -> String {
+/// Quotes and escapes a string like `strings.quote`.
+fn quote(text: &str) -> String {
     let mut out = String::from('"');
-    for letter in text.chars() {
-        let escaped = match letter {
+    for ch in text.chars() {
+        let escaped = match ch {
             '\x07' => "\\a",
             '\x08' => "\\b",
             '\x0c' => "\\f",
@@ -101,7 +105,7 @@ fn quoted(text: &str) -> String {
             '\\' => "\\\\",
             '"' => "\\\"",
             _ => {
-                out.push(letter);
+                out.push(ch);
                 continue;
             }
         };
@@ -111,53 +115,54 @@ fn quoted(text: &str) -> String {
     out
 }
 
-fn out_of_range<T>(place: i64) -> Result<T, String> {
-    Err(format!("index out of range: {place}"))
+fn out_of_range<T>(index: i64) -> Result<T, String> {
+    Err(format!("index out of range: {index}"))
 }
 
-/// Places are counted in characters.
-fn place(text: &str, byte: Option<usize>) -> Value {
+/// Converts a byte offset to a character index, or `None` to -1.
+fn char_index(text: &str, byte: Option<usize>) -> Value {
     let before = byte.map(|byte| text[..byte].chars().count());
-    Value::Int(before.and_then(|own| i64::try_from(own).ok()).unwrap_or(-1))
+    Value::Int(before.and_then(|count| i64::try_from(count).ok()).unwrap_or(-1))
 }
 
-/// Where a character begins; none behind the last one.
-fn byte_of(text: &str, character: usize) -> Option<usize> {
+/// Returns the byte offset of a character index, or `None` past the end.
+fn byte_offset(text: &str, character: usize) -> Option<usize> {
     text.char_indices().nth(character).map(|(byte, _)| byte)
 }
 
-/// The first place from a character on. What is empty is found there, or at the end.
-fn first_place(text: &str, it: &str, from: i64) -> Outcome {
+/// Finds the first match at or after `from`. An empty needle matches at `from` or at the end.
+fn index_of(text: &str, needle: &str, from: i64) -> EvalResult {
     let Ok(start) = usize::try_from(from) else { return out_of_range(from) };
-    let Some(start) = byte_of(text, start) else {
-        return Ok(place(text, it.is_empty().then_some(text.len())));
+    let Some(start) = byte_offset(text, start) else {
+        return Ok(char_index(text, needle.is_empty().then_some(text.len())));
     };
-    Ok(place(text, text[start..].find(it).map(|found| start + found)))
+    Ok(char_index(text, text[start..].find(needle).map(|found| start + found)))
 }
 
-/// The last place up to a character.
-fn last_place(text: &str, it: &str, to: i64) -> Outcome {
+/// Finds the last match that starts at or before `to`.
+fn last_index_of(text: &str, needle: &str, to: i64) -> EvalResult {
     let Ok(end) = usize::try_from(to) else { return out_of_range(to) };
-    let Some(end) = byte_of(text, end) else {
-        return Ok(place(text, it.is_empty().then_some(text.len())));
+    let Some(end) = byte_offset(text, end) else {
+        return Ok(char_index(text, needle.is_empty().then_some(text.len())));
     };
     let mut starts = text.char_indices().map(|(byte, _)| byte).rev();
-    Ok(place(text, starts.find(|byte| *byte <= end && text[*byte..].starts_with(it))))
+    Ok(char_index(text, starts.find(|byte| *byte <= end && text[*byte..].starts_with(needle))))
 }
 
-/// One character; behind the last one there is an empty text.
-fn char_at(text: &str, at: i64) -> Outcome {
-    let Some(place) = usize::try_from(at).ok().filter(|own| *own <= text.chars().count()) else {
+/// Returns an empty string if `at` equals the length.
+fn char_at(text: &str, at: i64) -> EvalResult {
+    let Some(index) = usize::try_from(at).ok().filter(|index| *index <= text.chars().count())
+    else {
         return out_of_range(at);
     };
-    Ok(Value::text(&text.chars().skip(place).take(1).collect::<String>()))
+    Ok(Value::text(&text.chars().skip(index).take(1).collect::<String>()))
 }
 
-fn part(text: &str, from: i64, to: Option<i64>) -> Outcome {
+fn substring(text: &str, from: i64, to: Option<i64>) -> EvalResult {
     let count = text.chars().count();
-    let end = |own: i64| match usize::try_from(own) {
-        Ok(place) if place <= count => Ok(place),
-        _ => out_of_range(own),
+    let end = |bound: i64| match usize::try_from(bound) {
+        Ok(index) if index <= count => Ok(index),
+        _ => out_of_range(bound),
     };
     if let Some(to) = to.filter(|to| from > *to) {
         return Err(format!("invalid substring range. start: {from}, end: {to}"));

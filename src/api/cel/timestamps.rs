@@ -2,82 +2,81 @@
 //!
 //! Source: google/cel-spec:doc/langdef.md "Timestamps"; google/cel-go:common/types/{timestamp,duration}.go.
 
-use crate::api::time_zone::{Zone, date, days};
+use crate::api::time_zone::{TimeZone, date, days};
 use crate::kernel::go_duration;
 
-use super::evaluate::Outcome;
-use super::opaque_values::Special;
+use super::evaluate::EvalResult;
+use super::opaque_values::OpaqueValue;
 use super::value::Value;
 
 const SECOND: i128 = 1_000_000_000;
 const DAY_SECONDS: i64 = 86_400;
 
-/// The first and the last moment that there can be: the beginning of year 1 and the end of year 9999
-/// \[s since 1970\].
-const MOMENTS: std::ops::RangeInclusive<i128> = -62_135_596_800..=253_402_300_799;
+/// The valid timestamps in Unix seconds, from the start of year 1 to the end of year 9999.
+const TIMESTAMP_RANGE: std::ops::RangeInclusive<i128> = -62_135_596_800..=253_402_300_799;
 
-/// The beginning of year 1 \[ns since 1970\].
-pub(super) const FIRST: i128 = *MOMENTS.start() * SECOND;
+/// The start of year 1 in Unix nanoseconds.
+pub(super) const MIN_TIMESTAMP: i128 = *TIMESTAMP_RANGE.start() * SECOND;
 
-/// A moment within [`MOMENTS`].
-fn within(nanos: i128, ahead: i64) -> Outcome {
-    if MOMENTS.contains(&nanos.div_euclid(SECOND)) {
-        Ok(Special::Timestamp(nanos, ahead).into())
+fn checked_timestamp(nanos: i128, offset: i64) -> EvalResult {
+    if TIMESTAMP_RANGE.contains(&nanos.div_euclid(SECOND)) {
+        Ok(OpaqueValue::Timestamp(nanos, offset).into())
     } else {
         Err("timestamp overflow".to_owned())
     }
 }
 
-/// A time that fits into 64 bits.
-fn lasting(nanos: i128) -> Outcome {
+/// Fails if the duration does not fit in 64 bits.
+fn checked_duration(nanos: i128) -> EvalResult {
     match i64::try_from(nanos) {
-        Ok(_) => Ok(Special::Duration(nanos).into()),
+        Ok(_) => Ok(OpaqueValue::Duration(nanos).into()),
         Err(_) => Err("integer overflow".to_owned()),
     }
 }
 
-/// Reads a moment as Go does: nanoseconds since 1970, and how far the clock is ahead of UTC \[s\].
+/// Parses a timestamp like Go. Returns Unix nanoseconds and the UTC offset in seconds.
 ///
-/// That is RFC 3339, and a little more: an hour may have one digit, and a comma may stand for the point.
+/// Beyond RFC 3339, Go accepts a one-digit hour and a decimal comma.
 /// Source: golang/go:src/time/format.go `parse`.
-fn timestamp(text: &str) -> Option<(i128, i64)> {
+fn parse_timestamp(text: &str) -> Option<(i128, i64)> {
     let (day, clock) = text.split_once('T')?;
-    let (year, month, day) = (digits(day.get(..4)?)?, day.get(4..7)?, day.get(7..)?);
-    let two =
-        |text: &str, mark: char| digits(text.strip_prefix(mark).filter(|own| own.len() == 2)?);
-    let (month, day) = (two(month, '-')?, two(day, '-')?);
+    let (year, month, day) = (parse_digits(day.get(..4)?)?, day.get(4..7)?, day.get(7..)?);
+    let two_digits = |text: &str, separator: char| {
+        parse_digits(text.strip_prefix(separator).filter(|rest| rest.len() == 2)?)
+    };
+    let (month, day) = (two_digits(month, '-')?, two_digits(day, '-')?);
     let (hour, clock) = clock.split_once(':')?;
     let (minute, second, rest) = (clock.get(..2)?, clock.get(2..5)?, clock.get(5..)?);
-    let (minute, second) = (digits(minute)?, two(second, ':')?);
-    let hour = digits(hour).filter(|_| hour.len() <= 2)?;
+    let (minute, second) = (parse_digits(minute)?, two_digits(second, ':')?);
+    let hour = parse_digits(hour).filter(|_| hour.len() <= 2)?;
     if date(days(year, month, day)) != (year, month, day) || hour > 23 || minute > 59 || second > 59
     {
         return None;
     }
     let end = rest.find(['Z', '+', '-'])?;
     let fraction = match rest[..end].strip_prefix(['.', ',']) {
-        // What is finer than a nanosecond is cut off.
-        Some(all) if digits(all).is_some() => {
-            let kept = &all[..all.len().min(9)];
-            kept.parse::<i128>().ok()? * 10_i128.pow(9 - u32::try_from(kept.len()).ok()?)
+        // Truncate to nanoseconds.
+        Some(decimals) if parse_digits(decimals).is_some() => {
+            let truncated = &decimals[..decimals.len().min(9)];
+            truncated.parse::<i128>().ok()? * 10_i128.pow(9 - u32::try_from(truncated.len()).ok()?)
         }
         Some(_) => return None,
         None if end == 0 => 0,
         None => return None,
     };
-    let offset = offset(&rest[end..])?;
+    let offset = parse_offset(&rest[end..])?;
     let seconds = days(year, month, day) * DAY_SECONDS + hour * 3_600 + minute * 60 + second;
     Some((i128::from(seconds - offset) * SECOND + fraction, offset))
 }
 
-/// A number that is written with nothing but digits; a very long one is not told exactly.
-fn digits(text: &str) -> Option<i64> {
-    let is_number = !text.is_empty() && text.bytes().all(|own| own.is_ascii_digit());
+/// Parses a string of ASCII digits, saturating on overflow.
+fn parse_digits(text: &str) -> Option<i64> {
+    let is_number = !text.is_empty() && text.bytes().all(|byte| byte.is_ascii_digit());
     is_number.then(|| text.parse().unwrap_or(i64::MAX))
 }
 
-/// `Z`, `+02:00`: how far a clock is ahead of UTC \[s\]. Go lets 24 hours and 60 minutes pass.
-fn offset(text: &str) -> Option<i64> {
+/// Parses `Z` or `+02:00` into seconds. Go accepts up to 24 hours and 60 minutes.
+fn parse_offset(text: &str) -> Option<i64> {
     if text == "Z" {
         return Some(0);
     }
@@ -86,24 +85,25 @@ fn offset(text: &str) -> Option<i64> {
     if hours.len() != 2 || minutes.len() != 2 {
         return None;
     }
-    let hours = digits(hours).filter(|own| *own <= 24)?;
-    let minutes = digits(minutes).filter(|own| *own <= 60)?;
+    let hours = parse_digits(hours).filter(|hours| *hours <= 24)?;
+    let minutes = parse_digits(minutes).filter(|minutes| *minutes <= 60)?;
     Some(sign * (hours * 3_600 + minutes * 60))
 }
 
-/// The offset that stands for a zone, which may be shorter: `+2:00` \[s\].
+/// Parses an offset given as a time zone into seconds. Short forms such as `+2:00` are allowed.
 ///
 /// Source: google/cel-go:common/types/timestamp.go `timeZone`.
-fn zone_offset(text: &str) -> Option<i64> {
+fn parse_zone_offset(text: &str) -> Option<i64> {
     let sign = if text.starts_with('-') { -1 } else { 1 };
     let (hours, minutes) = text.split_once(':')?;
-    let hours = digits(hours.strip_prefix(['+', '-']).unwrap_or(hours)).filter(|own| *own < 100)?;
-    let minutes = digits(minutes).filter(|own| *own <= 59)?;
+    let hours = parse_digits(hours.strip_prefix(['+', '-']).unwrap_or(hours))
+        .filter(|hours| *hours < 100)?;
+    let minutes = parse_digits(minutes).filter(|minutes| *minutes <= 59)?;
     Some(sign * (hours * 3_600 + minutes * 60))
 }
 
-/// Reads `1h30m` as Go does.
-fn duration(text: &str) -> Option<i128> {
+/// Parses a Go duration such as `1h30m`.
+fn parse_duration(text: &str) -> Option<i128> {
     let (sign, rest) = match text.strip_prefix('-') {
         Some(rest) => (-1, rest),
         None => (1, text.strip_prefix('+').unwrap_or(text)),
@@ -117,102 +117,100 @@ fn duration(text: &str) -> Option<i128> {
     (!text.is_empty() && sum <= i128::from(i64::MAX)).then_some(sign * sum)
 }
 
-/// A moment as RFC 3339 writes it, by a clock that is so far ahead of UTC.
-pub(super) fn written(nanos: i128, ahead: i64) -> String {
+/// Formats a timestamp as RFC 3339 with the given UTC offset.
+pub(super) fn format_timestamp(nanos: i128, offset: i64) -> String {
     let (seconds, rest) = (nanos.div_euclid(SECOND), nanos.rem_euclid(SECOND));
-    let seconds = i64::try_from(seconds).unwrap_or_default() + ahead;
+    let seconds = i64::try_from(seconds).unwrap_or_default() + offset;
     let (year, month, day) = date(seconds.div_euclid(DAY_SECONDS));
     let clock = seconds.rem_euclid(DAY_SECONDS);
     let (hour, minute, second) = (clock / 3_600, clock / 60 % 60, clock % 60);
     let fraction = if rest == 0 { String::new() } else { format!(".{rest:09}") };
     let fraction = fraction.trim_end_matches('0');
-    let sign = if ahead < 0 { '-' } else { '+' };
-    let zone = match ahead.abs() / 60 {
+    let sign = if offset < 0 { '-' } else { '+' };
+    let zone = match offset.abs() / 60 {
         0 => "Z".to_owned(),
         minutes => format!("{sign}{:02}:{:02}", minutes / 60, minutes % 60),
     };
     format!("{year:04}-{month:02}-{day:02}T{hour:02}:{minute:02}:{second:02}{fraction}{zone}")
 }
 
-/// Whether a text is a day: `2026-01-31`.
+/// Whether `text` is a date such as `2026-01-31`.
 pub(super) fn is_date(text: &str) -> bool {
-    text.len() == 10 && timestamp(&format!("{text}T00:00:00Z")).is_some()
+    text.len() == 10 && parse_timestamp(&format!("{text}T00:00:00Z")).is_some()
 }
 
-/// Whether a text is a moment as formats understand that, which let `t` and `z` pass.
+/// Whether `text` matches the `date-time` format, which allows lowercase `t` and `z`.
 ///
 /// Source: go-openapi/strfmt:time.go `IsDateTime`.
 pub(super) fn is_date_time(text: &str) -> bool {
     let lower = text.to_ascii_lowercase();
     let Some((date, clock)) = lower.split_once('t') else { return false };
-    let fits = |clock: &str| timestamp(&format!("2000-01-01T{clock}")).is_some();
+    let is_valid = |clock: &str| parse_timestamp(&format!("2000-01-01T{clock}")).is_some();
     let is_full = clock.as_bytes().get(2) == Some(&b':') && !clock.contains(',');
-    is_date(date) && is_full && fits(&clock.to_ascii_uppercase())
+    is_date(date) && is_full && is_valid(&clock.to_ascii_uppercase())
 }
 
-/// Whether a text is a moment.
-pub(super) fn is_moment(text: &str) -> bool {
-    timestamp(text).is_some()
+pub(super) fn is_timestamp(text: &str) -> bool {
+    parse_timestamp(text).is_some()
 }
 
-/// Whether there is a moment so many seconds after 1970.
-pub(super) fn is_second(seconds: i64) -> bool {
-    MOMENTS.contains(&i128::from(seconds))
+pub(super) fn is_in_timestamp_range(seconds: i64) -> bool {
+    TIMESTAMP_RANGE.contains(&i128::from(seconds))
 }
 
-/// Whether a text is a duration.
 pub(super) fn is_duration(text: &str) -> bool {
-    duration(text).is_some()
+    parse_duration(text).is_some()
 }
 
-/// A duration as `string(x)` gives it: `5400s`.
-pub(super) fn seconds(nanos: i128) -> String {
+/// Formats a duration like `string(x)`, for example `5400s`.
+pub(super) fn format_duration(nanos: i128) -> String {
     let sign = if nanos < 0 { "-" } else { "" };
     let (whole, rest) = (nanos.abs() / SECOND, nanos.abs() % SECOND);
     let fraction = if rest == 0 { String::new() } else { format!(".{rest:09}") };
     format!("{sign}{whole}{}s", fraction.trim_end_matches('0'))
 }
 
-/// Calls a function about time; none when there is none for these values.
-pub(super) fn call(name: &str, args: &[Value]) -> Option<Outcome> {
-    let none = |what: &str| Err(format!("type conversion error from 'string' to '{what}'"));
+/// Calls a timestamp or duration function. Returns `None` if no overload matches.
+pub(super) fn call(name: &str, args: &[Value]) -> Option<EvalResult> {
+    let conversion_error =
+        |target: &str| Err(format!("type conversion error from 'string' to '{target}'"));
     match (name, args) {
-        ("timestamp", [Value::Text(text)]) => Some(match timestamp(text) {
-            Some((nanos, ahead)) => within(nanos, ahead),
-            None => none("google.protobuf.Timestamp"),
+        ("timestamp", [Value::Text(text)]) => Some(match parse_timestamp(text) {
+            Some((nanos, offset)) => checked_timestamp(nanos, offset),
+            None => conversion_error("google.protobuf.Timestamp"),
         }),
-        ("timestamp", [Value::Int(own)]) => Some(within(i128::from(*own) * SECOND, 0)),
-        ("duration", [Value::Text(text)]) => Some(match duration(text) {
-            Some(nanos) => lasting(nanos),
-            None => none("google.protobuf.Duration"),
+        ("timestamp", [Value::Int(secs)]) => Some(checked_timestamp(i128::from(*secs) * SECOND, 0)),
+        ("duration", [Value::Text(text)]) => Some(match parse_duration(text) {
+            Some(nanos) => checked_duration(nanos),
+            None => conversion_error("google.protobuf.Duration"),
         }),
-        (_, [Value::Special(own), rest @ ..]) => match (&**own, rest) {
-            (Special::Timestamp(..), []) if name == "timestamp" => Some(Ok(args[0].clone())),
-            (Special::Duration(_), []) if name == "duration" => Some(Ok(args[0].clone())),
-            (Special::Timestamp(own, _), []) => part(name, *own, Some(0)),
-            (Special::Timestamp(own, _), [Value::Text(zone)]) => {
-                part(name, *own, ahead(zone, *own))
+        (_, [Value::Special(opaque), rest @ ..]) => match (&**opaque, rest) {
+            (OpaqueValue::Timestamp(..), []) if name == "timestamp" => Some(Ok(args[0].clone())),
+            (OpaqueValue::Duration(_), []) if name == "duration" => Some(Ok(args[0].clone())),
+            (OpaqueValue::Timestamp(nanos, _), []) => timestamp_component(name, *nanos, Some(0)),
+            (OpaqueValue::Timestamp(nanos, _), [Value::Text(zone)]) => {
+                timestamp_component(name, *nanos, utc_offset_at(zone, *nanos))
             }
-            (Special::Duration(own), []) => length(name, *own),
+            (OpaqueValue::Duration(nanos), []) => duration_in_unit(name, *nanos),
             _ => None,
         },
         _ => None,
     }
 }
 
-/// How far the clocks of a zone are ahead of UTC at a moment \[s\].
-fn ahead(zone: &str, nanos: i128) -> Option<i64> {
-    let moment = i64::try_from(nanos.div_euclid(SECOND)).ok()?;
-    match Zone::named(zone) {
-        Some(own) => Some(own.local(moment) - moment),
-        None => zone_offset(zone),
+/// Returns a zone's UTC offset in seconds at the given time.
+fn utc_offset_at(zone: &str, nanos: i128) -> Option<i64> {
+    let time = i64::try_from(nanos.div_euclid(SECOND)).ok()?;
+    match TimeZone::named(zone) {
+        Some(zone) => Some(zone.local(time) - time),
+        None => parse_zone_offset(zone),
     }
 }
 
-/// A part of a date: months and days of the month count from 0, but for `getDate`.
-fn part(name: &str, nanos: i128, ahead: Option<i64>) -> Option<Outcome> {
-    let Some(ahead) = ahead else { return Some(Err("unknown time zone".to_owned())) };
-    let seconds = i64::try_from(nanos.div_euclid(SECOND)).ok()? + ahead;
+/// Months and days are zero-based, except for `getDate`.
+fn timestamp_component(name: &str, nanos: i128, offset: Option<i64>) -> Option<EvalResult> {
+    let Some(offset) = offset else { return Some(Err("unknown time zone".to_owned())) };
+    let seconds = i64::try_from(nanos.div_euclid(SECOND)).ok()? + offset;
     let (day_number, clock) = (seconds.div_euclid(DAY_SECONDS), seconds.rem_euclid(DAY_SECONDS));
     let (year, month, day) = date(day_number);
     Some(Ok(Value::Int(match name {
@@ -231,8 +229,7 @@ fn part(name: &str, nanos: i128, ahead: Option<i64>) -> Option<Outcome> {
     })))
 }
 
-/// A whole duration in one unit.
-fn length(name: &str, nanos: i128) -> Option<Outcome> {
+fn duration_in_unit(name: &str, nanos: i128) -> Option<EvalResult> {
     let unit = match name {
         "getHours" => 3_600 * SECOND,
         "getMinutes" => 60 * SECOND,
@@ -243,17 +240,19 @@ fn length(name: &str, nanos: i128) -> Option<Outcome> {
     Some(Ok(Value::Int(i64::try_from(nanos / unit).ok()?)))
 }
 
-/// `+` and `-` with moments and durations; none when they do not fit.
-pub(super) fn calculate(operator: char, a: &Value, b: &Value) -> Option<Outcome> {
-    use Special::{Duration, Timestamp};
+/// Adds or subtracts timestamps and durations. Returns `None` for other operand types.
+pub(super) fn calculate(operator: char, a: &Value, b: &Value) -> Option<EvalResult> {
+    use OpaqueValue::{Duration, Timestamp};
     let (Value::Special(a), Value::Special(b)) = (a, b) else { return None };
     Some(match (operator, &**a, &**b) {
-        ('+', Timestamp(a, ahead), Duration(b)) | ('+', Duration(b), Timestamp(a, ahead)) => {
-            within(a + b, *ahead)
+        ('+', Timestamp(a, offset), Duration(b)) | ('+', Duration(b), Timestamp(a, offset)) => {
+            checked_timestamp(a + b, *offset)
         }
-        ('+', Duration(a), Duration(b)) => lasting(a + b),
-        ('-', Timestamp(a, _), Timestamp(b, _)) | ('-', Duration(a), Duration(b)) => lasting(a - b),
-        ('-', Timestamp(a, ahead), Duration(b)) => within(a - b, *ahead),
+        ('+', Duration(a), Duration(b)) => checked_duration(a + b),
+        ('-', Timestamp(a, _), Timestamp(b, _)) | ('-', Duration(a), Duration(b)) => {
+            checked_duration(a - b)
+        }
+        ('-', Timestamp(a, offset), Duration(b)) => checked_timestamp(a - b, *offset),
         _ => return None,
     })
 }
@@ -262,16 +261,16 @@ pub(super) fn calculate(operator: char, a: &Value, b: &Value) -> Option<Outcome>
 mod tests {
     use super::*;
 
-    /// What Go's `time.Parse(time.RFC3339, …)` takes and refuses.
+    /// The cases follow Go's `time.Parse(time.RFC3339, …)`.
     #[test]
-    fn moments_are_read_as_go_reads_them() {
+    fn timestamps_parse_like_go() {
         for text in [
             "2026-03-01T10:00:00Z",
             "2026-03-01T10:00:00.123456789123+02:00",
             "2026-03-01T10:00:00,5-11:30",
             "2026-03-01T9:00:00Z",
         ] {
-            assert!(is_moment(text), "{text}");
+            assert!(is_timestamp(text), "{text}");
         }
         for text in [
             "2026-03-01T10:00:00+2:00",
@@ -285,9 +284,9 @@ mod tests {
             "2026-02-30T10:00:00Z",
             "2026-03-01T24:00:00Z",
         ] {
-            assert!(!is_moment(text), "{text}");
+            assert!(!is_timestamp(text), "{text}");
         }
         assert!(is_date_time("2026-03-01t10:00:00z") && !is_date_time("2026-03-01T9:00:00Z"));
-        assert_eq!(zone_offset("+2:00"), Some(7_200));
+        assert_eq!(parse_zone_offset("+2:00"), Some(7_200));
     }
 }

@@ -9,53 +9,57 @@ use ::cel::common::ast::{
 };
 
 use super::comprehensions;
-use super::expression_result_type::named;
-use super::find_type_errors::meaningless;
-use super::function_signatures::{Way, ways};
-use super::functions::{TYPES, named_type, spelled_out};
-use super::types::{CelType, Fields, Found, wider};
+use super::expression_result_type::as_identifier;
+use super::find_type_errors::check_literal_argument;
+use super::function_signatures::{Overload, find_overloads};
+use super::functions::{TYPES, qualified_function_name, qualified_type_name};
+use super::types::{CelType, FieldTypes, TypeBindings, most_general};
 
 const BOOL: &str = "bool";
 
-/// The type of an expression.
+/// Returns the type of an expression.
 ///
-/// Errors: what does not fit, in CEL's words.
-pub(super) fn of<'a, F: Fields>(
+/// Errors: CEL's message for the type error.
+pub(super) fn check_expression<'a, F: FieldTypes>(
     tree: &'a IdedExpr,
     names: &[(&'a str, CelType<F>)],
 ) -> Result<CelType<F>, String> {
-    let mut walk = Walk { names: names.to_vec(), found: Found::new(), is_free: false, odd: None };
-    let own = walk.at(tree)?;
-    // Such texts are told only when all types fit.
-    walk.odd.map_or_else(|| Ok(walk.found.known(&own)), Err)
+    let mut checker = TypeChecker {
+        names: names.to_vec(),
+        bindings: TypeBindings::new(),
+        allow_mixed: false,
+        literal_error: None,
+    };
+    let ty = checker.infer(tree)?;
+    // Invalid literals are reported only if there is no type error.
+    checker.literal_error.map_or_else(|| Ok(checker.bindings.substitute(&ty)), Err)
 }
 
-struct Walk<'a, F> {
-    /// What has a name here; the last one of a name counts.
+struct TypeChecker<'a, F> {
+    /// The variables in scope. Later entries shadow earlier ones.
     names: Vec<(&'a str, CelType<F>)>,
-    found: Found<F>,
-    /// Within `format`, whose list may hold anything.
-    is_free: bool,
-    /// The first text that its function could never read, such as `duration('1d')`.
-    odd: Option<String>,
+    bindings: TypeBindings<F>,
+    /// Set inside `format`, whose list may mix types.
+    allow_mixed: bool,
+    /// The error for the first invalid literal argument, such as `duration('1d')`.
+    literal_error: Option<String>,
 }
 
-type Typed<F> = Result<CelType<F>, String>;
+type TypeResult<F> = Result<CelType<F>, String>;
 
-fn mismatch<F>(wanted: &CelType<F>, given: &CelType<F>) -> String {
-    format!("expected type '{wanted}' but found '{given}'")
+fn mismatch_message<F>(expected: &CelType<F>, actual: &CelType<F>) -> String {
+    format!("expected type '{expected}' but found '{actual}'")
 }
 
-/// The error when no signature of a function fits.
-fn no_way(name: &str, given: &[String], is_method: bool) -> String {
-    let (target, args) = given.split_at(usize::from(is_method));
-    let target: String = target.iter().map(|own| format!("{own}.")).collect();
+fn no_overload_message(name: &str, types: &[String], is_method: bool) -> String {
+    let (target, args) = types.split_at(usize::from(is_method));
+    let target: String = target.iter().map(|ty| format!("{ty}.")).collect();
     let args = args.join(", ");
     format!("found no matching overload for '{name}' applied to '{target}({args})'")
 }
 
-impl<'a, F: Fields> Walk<'a, F> {
-    fn at(&mut self, tree: &'a IdedExpr) -> Typed<F> {
+impl<'a, F: FieldTypes> TypeChecker<'a, F> {
+    fn infer(&mut self, tree: &'a IdedExpr) -> TypeResult<F> {
         match &tree.expr {
             Expr::Unspecified => Ok(CelType::Dyn),
             Expr::Literal(literal) => Ok(CelType::Plain(match literal {
@@ -67,123 +71,123 @@ impl<'a, F: Fields> Walk<'a, F> {
                 LiteralValue::String(_) => "string",
                 LiteralValue::UInt(_) => "uint",
             })),
-            Expr::Ident(name) => self.named(name),
-            Expr::Select(select) if named_type(select).is_some() => Ok(CelType::Type),
+            Expr::Ident(name) => self.identifier_type(name),
+            Expr::Select(select) if qualified_type_name(select).is_some() => Ok(CelType::Type),
             Expr::Select(select) => {
-                let own = self.field(&select.operand, &select.field, false)?;
-                Ok(if select.test { CelType::Plain(BOOL) } else { own })
+                let ty = self.field_type(&select.operand, &select.field, false)?;
+                Ok(if select.test { CelType::Plain(BOOL) } else { ty })
             }
             Expr::List(list) => {
                 let mut inner = None;
-                for (place, tree) in list.elements.iter().enumerate() {
-                    let is_optional = list.optional_indices.contains(&place);
-                    inner = Some(self.join(inner, tree, is_optional)?);
+                for (index, tree) in list.elements.iter().enumerate() {
+                    let is_optional = list.optional_indices.contains(&index);
+                    inner = Some(self.join_element_type(inner, tree, is_optional)?);
                 }
-                Ok(inner.unwrap_or_else(|| self.found.open()).listed())
+                Ok(inner.unwrap_or_else(|| self.bindings.new_variable()).listed())
             }
-            Expr::Map(map) => self.map(map),
-            Expr::Struct(own) => {
-                for entry in &own.entries {
+            Expr::Map(map) => self.map_type(map),
+            Expr::Struct(object) => {
+                for entry in &object.entries {
                     if let EntryExpr::StructField(field) = &entry.expr {
-                        self.at(&field.value)?;
+                        self.infer(&field.value)?;
                     }
                 }
                 Ok(CelType::Dyn)
             }
-            Expr::Comprehension(own) => self.walk(own),
+            Expr::Comprehension(fold) => self.comprehension_type(fold),
             Expr::Call(call) => {
-                let outside = self.is_free;
-                self.is_free |= call.func_name == "format";
-                let own = self.called(call);
-                self.is_free = outside;
-                own
+                let previous = self.allow_mixed;
+                self.allow_mixed |= call.func_name == "format";
+                let ty = self.call_type(call);
+                self.allow_mixed = previous;
+                ty
             }
         }
     }
 
-    /// The type of an expression, with all that is known by now.
-    fn seen(&mut self, tree: &'a IdedExpr) -> Typed<F> {
-        let own = self.at(tree)?;
-        Ok(self.found.known(&own))
+    /// Infers a type and substitutes the type variables bound so far.
+    fn infer_resolved(&mut self, tree: &'a IdedExpr) -> TypeResult<F> {
+        let ty = self.infer(tree)?;
+        Ok(self.bindings.substitute(&ty))
     }
 
-    fn named(&mut self, name: &str) -> Typed<F> {
-        let known = self.names.iter().rev().find(|(own, _)| *own == name);
-        match known {
-            Some((_, own)) => Ok(own.clone()),
+    fn identifier_type(&mut self, name: &str) -> TypeResult<F> {
+        let variable = self.names.iter().rev().find(|(key, _)| *key == name);
+        match variable {
+            Some((_, ty)) => Ok(ty.clone()),
             None if TYPES.contains(&name) => Ok(CelType::Type),
             None => Err(format!("undeclared reference to '{name}' (in container '')")),
         }
     }
 
-    /// The type of a field; `may_lack`: it is asked for with a question mark.
-    fn field(&mut self, of: &'a IdedExpr, name: &str, may_lack: bool) -> Typed<F> {
-        let own = self.seen(of)?;
-        let is_optional = matches!(own, CelType::Optional(_));
-        let own = if let CelType::Optional(inner) = &own { (**inner).clone() } else { own };
-        let found = match &own {
+    /// `optional` is set for an optional selection, `a.?b`.
+    fn field_type(&mut self, operand: &'a IdedExpr, name: &str, optional: bool) -> TypeResult<F> {
+        let ty = self.infer_resolved(operand)?;
+        let is_optional = matches!(ty, CelType::Optional(_));
+        let ty = if let CelType::Optional(inner) = &ty { (**inner).clone() } else { ty };
+        let result = match &ty {
             CelType::Map(_, value) => (**value).clone(),
             CelType::Object(fields) => {
                 fields.field(name).ok_or_else(|| format!("undefined field '{name}'"))?
             }
             CelType::Dyn => CelType::Dyn,
             CelType::Open(_) => {
-                self.found.fit(&[CelType::Dyn], &[own]);
+                self.bindings.unify_all(&[CelType::Dyn], &[ty]);
                 CelType::Dyn
             }
             CelType::Plain(_) | CelType::Type | CelType::List(_) | CelType::Optional(_) => {
-                return Err(format!("type '{own}' does not support field selection"));
+                return Err(format!("type '{ty}' does not support field selection"));
             }
         };
-        Ok(if is_optional || may_lack { found.optional() } else { found })
+        Ok(if is_optional || optional { result.optional() } else { result })
     }
 
-    /// The type of one more item of a list or map, together with those before it.
+    /// Unifies the type of a list or map element with that of the preceding elements.
     ///
-    /// Simplified: beside an item of type `dyn`, items of any types may stand.
-    fn join(
+    /// Simplified: elements of any type are allowed next to one of type `dyn`.
+    fn join_element_type(
         &mut self,
         before: Option<CelType<F>>,
         tree: &'a IdedExpr,
         is_optional: bool,
-    ) -> Typed<F> {
-        let own = self.seen(tree)?;
-        let inner = if let CelType::Optional(inner) = &own { Some(&**inner) } else { None };
-        let own = inner.filter(|_| is_optional).unwrap_or(&own).clone();
-        let Some(before) = before else { return Ok(own) };
-        if self.found.fit(std::slice::from_ref(&before), std::slice::from_ref(&own)) {
-            return Ok(wider(before, own));
+    ) -> TypeResult<F> {
+        let ty = self.infer_resolved(tree)?;
+        let inner = if let CelType::Optional(inner) = &ty { Some(&**inner) } else { None };
+        let ty = inner.filter(|_| is_optional).unwrap_or(&ty).clone();
+        let Some(before) = before else { return Ok(ty) };
+        if self.bindings.unify_all(std::slice::from_ref(&before), std::slice::from_ref(&ty)) {
+            return Ok(most_general(before, ty));
         }
-        let (before, own) = (self.found.known(&before), self.found.known(&own));
-        if self.is_free { Ok(CelType::Dyn) } else { Err(mismatch(&before, &own)) }
+        let (before, ty) = (self.bindings.substitute(&before), self.bindings.substitute(&ty));
+        if self.allow_mixed { Ok(CelType::Dyn) } else { Err(mismatch_message(&before, &ty)) }
     }
 
-    fn map(&mut self, map: &'a MapExpr) -> Typed<F> {
+    fn map_type(&mut self, map: &'a MapExpr) -> TypeResult<F> {
         let (mut key, mut value) = (None, None);
         for entry in &map.entries {
-            if let EntryExpr::MapEntry(own) = &entry.expr {
-                key = Some(self.join(key, &own.key, false)?);
-                value = Some(self.join(value, &own.value, own.optional)?);
+            if let EntryExpr::MapEntry(pair) = &entry.expr {
+                key = Some(self.join_element_type(key, &pair.key, false)?);
+                value = Some(self.join_element_type(value, &pair.value, pair.optional)?);
             }
         }
-        let value = value.unwrap_or_else(|| self.found.open());
-        let key = match key.map(|own| self.found.known(&own)) {
-            None => self.found.open(),
-            Some(own @ CelType::Plain(_)) => own,
-            // Nothing else can be a key, and types in it would grow with each step of a loop.
+        let value = value.unwrap_or_else(|| self.bindings.new_variable());
+        let key = match key.map(|ty| self.bindings.substitute(&ty)) {
+            None => self.bindings.new_variable(),
+            Some(ty @ CelType::Plain(_)) => ty,
+            // Other types are not valid keys, and could grow with each loop iteration.
             Some(_) => CelType::Dyn,
         };
         Ok(CelType::Map(Arc::new(key), Arc::new(value)))
     }
 
-    /// What a loop goes through: the keys and values of a map, or the places and items of a list.
-    fn met(&mut self, range: &CelType<F>) -> Result<(CelType<F>, CelType<F>), String> {
+    /// Returns the key and value types of a map, or the index and element types of a list.
+    fn iteration_types(&mut self, range: &CelType<F>) -> Result<(CelType<F>, CelType<F>), String> {
         Ok(match range {
             CelType::List(item) => (CelType::Plain("int"), (**item).clone()),
             CelType::Map(key, value) => ((**key).clone(), (**value).clone()),
             CelType::Dyn => (CelType::Dyn, CelType::Dyn),
             CelType::Open(_) => {
-                self.found.fit(&[CelType::Dyn], std::slice::from_ref(range));
+                self.bindings.unify_all(&[CelType::Dyn], std::slice::from_ref(range));
                 (CelType::Dyn, CelType::Dyn)
             }
             CelType::Plain(_) | CelType::Type | CelType::Optional(_) | CelType::Object(_) => {
@@ -194,149 +198,158 @@ impl<'a, F: Fields> Walk<'a, F> {
         })
     }
 
-    /// Checks that an expression has the wanted type.
-    fn wanted(&mut self, tree: &'a IdedExpr, wanted: &CelType<F>) -> Result<(), String> {
-        let own = self.at(tree)?;
-        if self.found.fit(std::slice::from_ref(wanted), std::slice::from_ref(&own)) {
+    fn expect_type(&mut self, tree: &'a IdedExpr, expected: &CelType<F>) -> Result<(), String> {
+        let ty = self.infer(tree)?;
+        if self.bindings.unify_all(std::slice::from_ref(expected), std::slice::from_ref(&ty)) {
             return Ok(());
         }
-        Err(mismatch(&self.found.known(wanted), &self.found.known(&own)))
+        Err(mismatch_message(&self.bindings.substitute(expected), &self.bindings.substitute(&ty)))
     }
 
-    /// `all`, `exists`, `map`, `filter`: the parser has turned them into one loop.
-    fn walk(&mut self, own: &'a ComprehensionExpr) -> Typed<F> {
-        let range = self.seen(&own.iter_range)?;
-        let (key, item) = self.met(&range)?;
-        // One name alone stands for the items of a list, but for the keys of a map.
+    /// Checks the loop that the parser generates for `all`, `exists`, `map_type` and `filter`.
+    fn comprehension_type(&mut self, fold: &'a ComprehensionExpr) -> TypeResult<F> {
+        let range = self.infer_resolved(&fold.iter_range)?;
+        let (key, item) = self.iteration_types(&range)?;
+        // A single variable iterates over the elements of a list or the keys of a map.
         let item = if matches!(range, CelType::List(_)) { item } else { key };
-        let so_far = self.at(&own.accu_init)?;
-        let outside = self.names.len();
-        self.names.push((own.accu_var.as_str(), so_far.clone()));
-        self.names.push((own.iter_var.as_str(), item));
-        self.wanted(&own.loop_cond, &CelType::Plain(BOOL))?;
-        self.wanted(&own.loop_step, &so_far)?;
-        self.names.truncate(outside + 1);
-        let result = self.at(&own.result)?;
-        self.names.truncate(outside);
-        Ok(self.found.known(&result))
+        let accu = self.infer(&fold.accu_init)?;
+        let depth = self.names.len();
+        self.names.push((fold.accu_var.as_str(), accu.clone()));
+        self.names.push((fold.iter_var.as_str(), item));
+        self.expect_type(&fold.loop_cond, &CelType::Plain(BOOL))?;
+        self.expect_type(&fold.loop_step, &accu)?;
+        self.names.truncate(depth + 1);
+        let result = self.infer(&fold.result)?;
+        self.names.truncate(depth);
+        Ok(self.bindings.substitute(&result))
     }
 
-    /// What the parser leaves as it is: loops with two names, and those over what may be missing.
-    fn macros(&mut self, call: &'a CallExpr) -> Option<Typed<F>> {
+    /// Checks the macros that the parser does not expand. Returns `None` for other calls.
+    fn macro_type(&mut self, call: &'a CallExpr) -> Option<TypeResult<F>> {
         let target = call.target.as_deref()?;
-        let what = call.func_name.as_str();
-        if let ("optMap" | "optFlatMap", [first, inner]) = (what, call.args.as_slice()) {
-            return Some(self.within(target, (named(first)?, inner), what == "optMap"));
+        let function = call.func_name.as_str();
+        if let ("optMap" | "optFlatMap", [first, inner]) = (function, call.args.as_slice()) {
+            return Some(self.opt_map_type(
+                target,
+                (as_identifier(first)?, inner),
+                function == "optMap",
+            ));
         }
-        let count = comprehensions::names(call)?;
-        let (brought, rest) = call.args.split_at(count);
-        let brought = brought.iter().map(named).collect::<Option<Vec<_>>>()?;
-        Some(self.steps(target, &brought, rest, what))
+        let count = comprehensions::variable_count(call)?;
+        let (bound, rest) = call.args.split_at(count);
+        let bound = bound.iter().map(as_identifier).collect::<Option<Vec<_>>>()?;
+        Some(self.macro_loop_type(target, &bound, rest, function))
     }
 
-    /// `optMap` and `optFlatMap`: an expression about what an optional value holds.
-    fn within(
+    /// Checks `optMap` and `optFlatMap`.
+    fn opt_map_type(
         &mut self,
         target: &'a IdedExpr,
         (name, inner): (&'a str, &'a IdedExpr),
         is_wrapped: bool,
-    ) -> Typed<F> {
-        let own = self.seen(target)?;
-        let own = if let CelType::Optional(inner) = &own {
+    ) -> TypeResult<F> {
+        let ty = self.infer_resolved(target)?;
+        let ty = if let CelType::Optional(inner) = &ty {
             (**inner).clone()
-        } else if matches!(own, CelType::Dyn | CelType::Open(_)) {
-            own
+        } else if matches!(ty, CelType::Dyn | CelType::Open(_)) {
+            ty
         } else {
-            return Err(no_way("hasValue", &[own.to_string()], true));
+            return Err(no_overload_message("hasValue", &[ty.to_string()], true));
         };
-        self.names.push((name, own));
-        let found = self.at(inner)?;
+        self.names.push((name, ty));
+        let result = self.infer(inner)?;
         self.names.pop();
-        Ok(if is_wrapped { found.optional() } else { found })
+        Ok(if is_wrapped { result.optional() } else { result })
     }
 
-    /// Loops that the parser leaves as they are: `all(i, x, …)`, `transformList`, `sortBy`.
-    fn steps(
+    /// Checks unexpanded comprehensions such as `all(i, x, …)`, `transformList` and `sortBy`.
+    fn macro_loop_type(
         &mut self,
         target: &'a IdedExpr,
         names: &[&'a str],
         rest: &'a [IdedExpr],
-        what: &str,
-    ) -> Typed<F> {
-        let range = self.seen(target)?;
-        let (key, item) = self.met(&range)?;
-        let outside = self.names.len();
+        function: &str,
+    ) -> TypeResult<F> {
+        let range = self.infer_resolved(target)?;
+        let (key, item) = self.iteration_types(&range)?;
+        let depth = self.names.len();
         if let [first, second] = names {
             self.names.push((first, key.clone()));
             self.names.push((second, item));
         } else {
             self.names.extend(names.iter().map(|name| (*name, item.clone())));
         }
-        let truth = CelType::Plain(BOOL);
+        let boolean = CelType::Plain(BOOL);
         let (filters, last) = rest.split_at(rest.len().saturating_sub(1));
         for filter in filters {
-            self.wanted(filter, &truth)?;
+            self.expect_type(filter, &boolean)?;
         }
         let Some(last) = last.first() else { return Ok(CelType::Dyn) };
-        let found = match what {
-            "sortBy" => self.at(last).map(|_| range),
-            "transformList" => self.at(last).map(CelType::listed),
-            "transformMap" => self.at(last).map(|own| CelType::Map(Arc::new(key), Arc::new(own))),
-            "transformMapEntry" => self.at(last),
-            _ => self.wanted(last, &truth).map(|()| truth),
+        let result = match function {
+            "sortBy" => self.infer(last).map(|_| range),
+            "transformList" => self.infer(last).map(CelType::listed),
+            "transformMap" => self.infer(last).map(|ty| CelType::Map(Arc::new(key), Arc::new(ty))),
+            "transformMapEntry" => self.infer(last),
+            _ => self.expect_type(last, &boolean).map(|()| boolean),
         };
-        self.names.truncate(outside);
-        found
+        self.names.truncate(depth);
+        result
     }
 
-    fn called(&mut self, call: &'a CallExpr) -> Typed<F> {
-        if let Some(found) = self.macros(call) {
-            return found;
+    fn call_type(&mut self, call: &'a CallExpr) -> TypeResult<F> {
+        if let Some(result) = self.macro_type(call) {
+            return result;
         }
-        let whole = spelled_out(call);
-        let name = whole.as_deref().unwrap_or(&call.func_name);
-        if let (operators::OPT_SELECT, [of, field]) = (name, call.args.as_slice())
+        let qualified = qualified_function_name(call);
+        let name = qualified.as_deref().unwrap_or(&call.func_name);
+        if let (operators::OPT_SELECT, [operand, field]) = (name, call.args.as_slice())
             && let Expr::Literal(LiteralValue::String(field)) = &field.expr
         {
-            return self.field(of, field.inner(), true);
+            return self.field_type(operand, field.inner(), true);
         }
         if [operators::LOGICAL_AND, operators::LOGICAL_OR].contains(&name) {
-            let truth = CelType::Plain(BOOL);
+            let boolean = CelType::Plain(BOOL);
             for tree in &call.args {
-                self.wanted(tree, &truth)?;
+                self.expect_type(tree, &boolean)?;
             }
-            return Ok(truth);
+            return Ok(boolean);
         }
-        let target = call.target.as_deref().filter(|_| whole.is_none());
-        let mut given = Vec::with_capacity(call.args.len() + 1);
+        let target = call.target.as_deref().filter(|_| qualified.is_none());
+        let mut types = Vec::with_capacity(call.args.len() + 1);
         for tree in target.into_iter().chain(&call.args) {
-            given.push(self.at(tree)?);
+            types.push(self.infer(tree)?);
         }
-        let found = self.resolve(name, &given, target.is_some())?;
-        self.odd = self.odd.take().or_else(|| meaningless(call));
-        Ok(found)
+        let result = self.resolve_overload(name, &types, target.is_some())?;
+        self.literal_error = self.literal_error.take().or_else(|| check_literal_argument(call));
+        Ok(result)
     }
 
-    /// What a function gives for these types.
-    fn resolve(&mut self, name: &str, given: &[CelType<F>], is_method: bool) -> Typed<F> {
-        let Some(ways) = ways(name) else { return Ok(CelType::Dyn) };
+    /// Returns a function's result type for the given argument types.
+    fn resolve_overload(
+        &mut self,
+        name: &str,
+        types: &[CelType<F>],
+        is_method: bool,
+    ) -> TypeResult<F> {
+        let Some(signatures) = find_overloads(name) else { return Ok(CelType::Dyn) };
         let mut result = None;
-        for line in ways {
-            let way = Way::read(line, &mut self.found);
-            if way.is_method != is_method || !self.found.fit(given, &way.takes) {
+        for line in signatures {
+            let overload = Overload::parse(line, &mut self.bindings);
+            if overload.is_method != is_method || !self.bindings.unify_all(types, &overload.params)
+            {
                 continue;
             }
-            let gives = self.found.known(&way.gives);
-            // Where several ways are open, only what they have in common is known.
+            let returns = self.bindings.substitute(&overload.result);
+            // If matching overloads have different result types, the result is `dyn`.
             result = match result {
-                Some(before) if before != gives => Some(CelType::Dyn),
-                _ => Some(gives),
+                Some(before) if before != returns => Some(CelType::Dyn),
+                _ => Some(returns),
             };
         }
         result.ok_or_else(|| {
-            let given: Vec<String> =
-                given.iter().map(|own| self.found.known(own).to_string()).collect();
-            no_way(name, &given, is_method)
+            let types: Vec<String> =
+                types.iter().map(|ty| self.bindings.substitute(ty).to_string()).collect();
+            no_overload_message(name, &types, is_method)
         })
     }
 }

@@ -2,16 +2,16 @@
 //!
 //! Source: google/cel-go:common/stdlib/standard.go (which types each takes), common/types.
 
-use super::evaluate::{Outcome, no_overload};
+use super::evaluate::{EvalResult, no_overload};
 use super::numbers;
-use super::opaque_values::Special;
+use super::opaque_values::OpaqueValue;
 use super::value::Value;
 
-/// Makes a value of another type of it.
+/// Converts a value to the type named `to`.
 ///
-/// Errors: it is none that can become one, or not this one.
-pub(super) fn convert(to: &str, own: &Value) -> Outcome {
-    let takes = match to {
+/// Errors: the type has no such conversion, or the value is invalid or out of range.
+pub(super) fn convert(to: &str, value: &Value) -> EvalResult {
+    let accepted = match to {
         "bool" => &["bool", "string"][..],
         "bytes" => &["bytes", "string"],
         "double" | "uint" => &["double", "int", "string", "uint"],
@@ -36,35 +36,34 @@ pub(super) fn convert(to: &str, own: &Value) -> Outcome {
             "uint",
         ],
     };
-    if !takes.contains(&own.type_name()) {
+    if !accepted.contains(&value.type_name()) {
         return no_overload();
     }
     match to {
-        "string" => string(own),
-        "bytes" => Ok(own
+        "string" => convert_to_string(value),
+        "bytes" => Ok(value
             .as_text()
-            .map_or_else(|| own.clone(), |text| Value::Bytes(text.as_bytes().into()))),
-        _ => match own.as_text() {
-            Some(text) => read(to, text)
+            .map_or_else(|| value.clone(), |text| Value::Bytes(text.as_bytes().into()))),
+        _ => match value.as_text() {
+            Some(text) => convert_from_string(to, text)
                 .ok_or_else(|| format!("type conversion error from 'string' to '{to}'")),
-            None => number(to, own),
+            None => convert_number(to, value),
         },
     }
 }
 
-fn string(own: &Value) -> Outcome {
-    if let Value::Double(own) = own {
-        return Ok(Value::text(&numbers::shortest(*own)));
+fn convert_to_string(value: &Value) -> EvalResult {
+    if let Value::Double(value) = value {
+        return Ok(Value::text(&numbers::format_double(*value)));
     }
-    let Value::Bytes(bytes) = own else { return Ok(Value::text(&own.to_string())) };
+    let Value::Bytes(bytes) = value else { return Ok(Value::text(&value.to_string())) };
     match std::str::from_utf8(bytes) {
         Ok(text) => Ok(Value::text(text)),
         Err(_) => Err("invalid UTF-8 in bytes, cannot convert to string".to_owned()),
     }
 }
 
-/// What a text means.
-fn read(to: &str, text: &str) -> Option<Value> {
+fn convert_from_string(to: &str, text: &str) -> Option<Value> {
     match to {
         "bool" => match text {
             "true" | "True" | "TRUE" | "t" | "T" | "1" => Some(Value::Bool(true)),
@@ -78,28 +77,28 @@ fn read(to: &str, text: &str) -> Option<Value> {
     }
 }
 
-/// Another number of one; a moment in seconds, a duration in nanoseconds.
-fn number(to: &str, own: &Value) -> Outcome {
-    if let Value::Special(own) = own {
-        let found = if let Special::Timestamp(nanos, _) = **own {
+/// Converts to a numeric type. A timestamp becomes seconds, and a duration nanoseconds.
+fn convert_number(to: &str, value: &Value) -> EvalResult {
+    if let Value::Special(value) = value {
+        let number = if let OpaqueValue::Timestamp(nanos, _) = **value {
             nanos.div_euclid(1_000_000_000)
-        } else if let Special::Duration(nanos) = **own {
+        } else if let OpaqueValue::Duration(nanos) = **value {
             nanos
         } else {
             return no_overload();
         };
-        return i64::try_from(found).map(Value::Int).map_err(|_| "integer overflow".to_owned());
+        return i64::try_from(number).map(Value::Int).map_err(|_| "integer overflow".to_owned());
     }
     match to {
-        "double" => numbers::double(own).map(Value::Double).map_or_else(no_overload, Ok),
+        "double" => numbers::to_double(value).map(Value::Double).map_or_else(no_overload, Ok),
         "uint" => {
-            let found = numbers::truncated(own).and_then(|own| u64::try_from(own).ok());
-            found.map(Value::Uint).ok_or_else(|| "unsigned integer overflow".to_owned())
+            let number = numbers::truncate(value).and_then(|value| u64::try_from(value).ok());
+            number.map(Value::Uint).ok_or_else(|| "unsigned integer overflow".to_owned())
         }
         "int" => {
-            let found = numbers::truncated(own).and_then(|own| i64::try_from(own).ok());
-            found.map(Value::Int).ok_or_else(|| "integer overflow".to_owned())
+            let number = numbers::truncate(value).and_then(|value| i64::try_from(value).ok());
+            number.map(Value::Int).ok_or_else(|| "integer overflow".to_owned())
         }
-        _ => Ok(own.clone()),
+        _ => Ok(value.clone()),
     }
 }

@@ -5,20 +5,20 @@
 use std::fmt;
 use std::sync::Arc;
 
-/// An object whose fields have types of their own.
-pub trait Fields: Copy + PartialEq {
-    /// The type of a field; none when there is none of that name.
+/// An object type with typed fields.
+pub trait FieldTypes: Copy + PartialEq {
+    /// Returns the type of a field, or `None` if it is undefined.
     fn field(self, name: &str) -> Option<CelType<Self>>;
 }
 
-/// A type.
+/// A CEL type.
 #[derive(Clone, Debug, PartialEq)]
 pub enum CelType<F> {
-    /// Anything.
+    /// `dyn`, which matches any type.
     Dyn,
-    /// One that is only a name: `int`, `net.IP`.
+    /// A type without parameters, such as `int` or `net.IP`.
     Plain(&'static str),
-    /// That of types themselves.
+    /// The type of type values.
     Type,
     /// `list(int)`
     List(Arc<CelType<F>>),
@@ -26,9 +26,9 @@ pub enum CelType<F> {
     Map(Arc<CelType<F>>, Arc<CelType<F>>),
     /// `optional.of(1)`
     Optional(Arc<CelType<F>>),
-    /// An object.
+    /// An object with known fields.
     Object(F),
-    /// One that is not known yet, by its number: that of the items of `[]`.
+    /// A type variable by index, such as the element type of `[]`.
     Open(usize),
 }
 
@@ -48,164 +48,165 @@ impl<F> fmt::Display for CelType<F> {
 }
 
 impl<F: PartialEq> CelType<F> {
-    /// The type of lists of it.
+    /// Returns `list(self)`.
     pub fn listed(self) -> Self {
         CelType::List(Arc::new(self))
     }
 
-    /// The type of what may be missing.
+    /// Returns `optional_type(self)`.
     pub fn optional(self) -> Self {
         CelType::Optional(Arc::new(self))
     }
 
-    /// Whether `null` can stand for a value of it.
-    fn may_be_null(&self) -> bool {
-        const NEVER: [&str; 6] = ["bool", "bytes", "double", "int", "string", "uint"];
+    fn is_nullable(&self) -> bool {
+        const PRIMITIVES: [&str; 6] = ["bool", "bytes", "double", "int", "string", "uint"];
         match self {
-            CelType::Plain(name) => !NEVER.contains(name),
+            CelType::Plain(name) => !PRIMITIVES.contains(name),
             CelType::Dyn | CelType::Open(_) | CelType::Optional(_) | CelType::Object(_) => true,
             CelType::Type | CelType::List(_) | CelType::Map(..) => false,
         }
     }
 
-    /// Whether it is at least as general as another type; `dyn` is the most general.
-    fn is_as_open_as(&self, other: &Self) -> bool {
-        let is_open = |own: &Self| matches!(own, CelType::Dyn | CelType::Open(_));
-        if is_open(self) || is_open(other) {
-            return is_open(self);
+    /// `dyn` is the most general type.
+    fn is_as_general_as(&self, other: &Self) -> bool {
+        let is_any = |ty: &Self| matches!(ty, CelType::Dyn | CelType::Open(_));
+        if is_any(self) || is_any(other) {
+            return is_any(self);
         }
         match (self, other) {
             (CelType::List(a), CelType::List(b)) | (CelType::Optional(a), CelType::Optional(b)) => {
-                a.is_as_open_as(b)
+                a.is_as_general_as(b)
             }
             (CelType::Map(key, value), CelType::Map(other_key, other_value)) => {
-                key.is_as_open_as(other_key) && value.is_as_open_as(other_value)
+                key.is_as_general_as(other_key) && value.is_as_general_as(other_value)
             }
             _ => self == other,
         }
     }
 }
 
-/// The more general of two types that fit each other.
-pub(super) fn wider<F: PartialEq>(a: CelType<F>, b: CelType<F>) -> CelType<F> {
-    if a.is_as_open_as(&b) { a } else { b }
+/// Returns the more general of two compatible types.
+pub(super) fn most_general<F: PartialEq>(a: CelType<F>, b: CelType<F>) -> CelType<F> {
+    if a.is_as_general_as(&b) { a } else { b }
 }
 
-/// What was found out about types that are [`CelType::Open`].
+/// The types bound to [`CelType::Open`] variables.
 #[derive(Debug)]
-pub(super) struct Found<F> {
-    /// By their numbers; none: nothing yet.
-    all: Vec<Option<CelType<F>>>,
-    /// What `all` held before the last call of `fit`, so that it can be undone.
-    before: Vec<(usize, Option<CelType<F>>)>,
+pub(super) struct TypeBindings<F> {
+    /// Indexed by variable. `None` means unbound.
+    bindings: Vec<Option<CelType<F>>>,
+    /// The previous bindings, used to roll back a failed `unify_all`.
+    undo_log: Vec<(usize, Option<CelType<F>>)>,
 }
 
-impl<F: Copy + PartialEq> Found<F> {
+impl<F: Copy + PartialEq> TypeBindings<F> {
     pub(super) fn new() -> Self {
-        Found { all: Vec::new(), before: Vec::new() }
+        TypeBindings { bindings: Vec::new(), undo_log: Vec::new() }
     }
 
-    /// A type of which nothing is known yet.
-    pub(super) fn open(&mut self) -> CelType<F> {
-        self.all.push(None);
-        CelType::Open(self.all.len() - 1)
+    pub(super) fn new_variable(&mut self) -> CelType<F> {
+        self.bindings.push(None);
+        CelType::Open(self.bindings.len() - 1)
     }
 
-    /// Whether values of the first types can be given where the second ones are wanted. If they cannot,
-    /// nothing has been learnt.
-    pub(super) fn fit(&mut self, given: &[CelType<F>], wanted: &[CelType<F>]) -> bool {
-        self.before.clear();
-        let fits = given.len() == wanted.len()
-            && given.iter().zip(wanted).all(|(given, wanted)| self.fits(given, wanted));
-        if !fits {
-            while let Some((number, old)) = self.before.pop() {
-                self.all[number] = old;
+    /// Whether each actual type is assignable to the expected one. On failure, no binding changes.
+    pub(super) fn unify_all(&mut self, actual: &[CelType<F>], expected: &[CelType<F>]) -> bool {
+        self.undo_log.clear();
+        let unified = actual.len() == expected.len()
+            && actual.iter().zip(expected).all(|(actual, expected)| self.unify(actual, expected));
+        if !unified {
+            while let Some((var, old)) = self.undo_log.pop() {
+                self.bindings[var] = old;
             }
         }
-        fits
+        unified
     }
 
-    fn fits(&mut self, a: &CelType<F>, b: &CelType<F>) -> bool {
-        if let CelType::Open(number) = b {
-            match self.stands_for(*number, a) {
+    fn unify(&mut self, a: &CelType<F>, b: &CelType<F>) -> bool {
+        if let CelType::Open(var) = b {
+            match self.try_bind(*var, a) {
                 (true, _) => return true,
                 (false, true) => return false,
                 (false, false) => {}
             }
         }
-        if let CelType::Open(number) = a {
-            return self.stands_for(*number, b).0;
+        if let CelType::Open(var) = a {
+            return self.try_bind(*var, b).0;
         }
         match (a, b) {
             (CelType::Dyn, _) | (_, CelType::Dyn) => true,
             (CelType::Plain("null"), other) | (other, CelType::Plain("null")) => {
-                other.may_be_null()
+                other.is_nullable()
             }
             (CelType::List(a), CelType::List(b)) | (CelType::Optional(a), CelType::Optional(b)) => {
-                self.fits(a, b)
+                self.unify(a, b)
             }
             (CelType::Map(key, value), CelType::Map(other_key, other_value)) => {
-                self.fits(key, other_key) && self.fits(value, other_value)
+                self.unify(key, other_key) && self.unify(value, other_value)
             }
             _ => a == b,
         }
     }
 
-    /// Whether an open type can be this one, and whether something was known of it.
-    fn stands_for(&mut self, number: usize, own: &CelType<F>) -> (bool, bool) {
-        if *own == CelType::Open(number) {
+    /// Tries to bind a type variable. Returns whether it succeeded and whether it was already bound.
+    fn try_bind(&mut self, var: usize, ty: &CelType<F>) -> (bool, bool) {
+        if *ty == CelType::Open(var) {
             return (true, true);
         }
-        let Some(known) = self.all[number].clone() else {
-            let is_free = !self.holds(own, number);
-            if is_free {
-                self.set(number, own.clone());
+        let Some(bound) = self.bindings[var].clone() else {
+            let acyclic = !self.contains_variable(ty, var);
+            if acyclic {
+                self.set(var, ty.clone());
             }
-            return (is_free, false);
+            return (acyclic, false);
         };
-        if *own == known {
+        if *ty == bound {
             return (true, true);
         }
-        let fits = self.fits(own, &known);
-        if fits {
-            let general = wider(own.clone(), known);
-            if !self.holds(&general, number) {
-                self.set(number, general);
+        let unified = self.unify(ty, &bound);
+        if unified {
+            let general = most_general(ty.clone(), bound);
+            if !self.contains_variable(&general, var) {
+                self.set(var, general);
             }
         }
-        (fits, true)
+        (unified, true)
     }
 
-    fn set(&mut self, number: usize, own: CelType<F>) {
-        let old = self.all[number].replace(own);
-        self.before.push((number, old));
+    fn set(&mut self, var: usize, ty: CelType<F>) {
+        let old = self.bindings[var].replace(ty);
+        self.undo_log.push((var, old));
     }
 
-    /// Whether an open type is a part of another type.
-    fn holds(&self, own: &CelType<F>, number: usize) -> bool {
-        match own {
+    /// The occurs check: whether a type variable appears in `ty`.
+    fn contains_variable(&self, ty: &CelType<F>, var: usize) -> bool {
+        match ty {
             CelType::Open(other) => {
-                *other == number
-                    || self.all[*other].as_ref().is_some_and(|own| self.holds(own, number))
+                *other == var
+                    || self.bindings[*other]
+                        .as_ref()
+                        .is_some_and(|ty| self.contains_variable(ty, var))
             }
-            CelType::List(inner) | CelType::Optional(inner) => self.holds(inner, number),
-            CelType::Map(key, value) => self.holds(key, number) || self.holds(value, number),
+            CelType::List(inner) | CelType::Optional(inner) => self.contains_variable(inner, var),
+            CelType::Map(key, value) => {
+                self.contains_variable(key, var) || self.contains_variable(value, var)
+            }
             CelType::Dyn | CelType::Plain(_) | CelType::Type | CelType::Object(_) => false,
         }
     }
 
-    /// A type with what is known of its open parts.
-    pub(super) fn known(&self, own: &CelType<F>) -> CelType<F> {
-        match own {
-            CelType::Open(number) => {
-                self.all[*number].as_ref().map_or(CelType::Open(*number), |own| self.known(own))
+    /// Replaces bound type variables with their types.
+    pub(super) fn substitute(&self, ty: &CelType<F>) -> CelType<F> {
+        match ty {
+            CelType::Open(var) => {
+                self.bindings[*var].as_ref().map_or(CelType::Open(*var), |ty| self.substitute(ty))
             }
-            CelType::List(inner) => self.known(inner).listed(),
-            CelType::Optional(inner) => self.known(inner).optional(),
+            CelType::List(inner) => self.substitute(inner).listed(),
+            CelType::Optional(inner) => self.substitute(inner).optional(),
             CelType::Map(key, value) => {
-                CelType::Map(Arc::new(self.known(key)), Arc::new(self.known(value)))
+                CelType::Map(Arc::new(self.substitute(key)), Arc::new(self.substitute(value)))
             }
-            CelType::Dyn | CelType::Plain(_) | CelType::Type | CelType::Object(_) => own.clone(),
+            CelType::Dyn | CelType::Plain(_) | CelType::Type | CelType::Object(_) => ty.clone(),
         }
     }
 }

@@ -3,16 +3,16 @@
 
 use ::cel::common::ast::{CallExpr, EntryExpr, Expr, IdedExpr, LiteralValue};
 
-use super::functions::{TYPES, named_type, spelled_out};
-use super::regexp::{is_beyond, pattern};
+use super::functions::{TYPES, qualified_function_name, qualified_type_name};
+use super::regexp::{compile_regex, is_unsimulated_regex_error};
 use super::{comprehensions, named_formats};
 
 /// Functions that expressions in new objects can call, besides operators and macros.
 ///
-/// Only those count that the minor version before the cluster's own knows, too, so that the cluster can go
-/// back to it: `includes` came with 1.37, and a cluster of 1.37 still refuses it.
+/// To allow rollback, a function must also exist in the previous minor version. For example, `includes` was
+/// added in 1.37, and a 1.37 cluster still rejects it.
 /// Source: kubernetes/apiserver:pkg/cel/environment/base.go, `DefaultCompatibilityVersion`.
-const KNOWN: &[&str] = &[
+const FUNCTION_NAMES: &[&str] = &[
     "add",
     "all",
     "allowed",
@@ -144,91 +144,106 @@ const KNOWN: &[&str] = &[
     "value",
 ];
 
-/// Whether there is a function of this name.
 pub(super) fn has_function(name: &str) -> bool {
-    KNOWN.contains(&name) || named_formats::named(name).is_some()
+    FUNCTION_NAMES.contains(&name) || named_formats::format_for_function(name).is_some()
 }
 
-/// Calls `see` with every name that is not brought by the expression itself; functions have a `true`.
-fn names<'a>(tree: &'a IdedExpr, own: &mut Vec<&'a str>, see: &mut impl FnMut(&str, bool)) {
+/// Calls `visit` for each name that the expression does not bind. The flag is `true` for functions.
+fn visit_free_names<'a>(
+    tree: &'a IdedExpr,
+    bound: &mut Vec<&'a str>,
+    visit: &mut impl FnMut(&str, bool),
+) {
     match &tree.expr {
         Expr::Unspecified | Expr::Literal(_) => {}
         Expr::Ident(name) => {
-            if !own.contains(&name.as_str()) {
-                see(name, false);
+            if !bound.contains(&name.as_str()) {
+                visit(name, false);
             }
         }
-        Expr::Select(select) if named_type(select).is_some() => {}
-        Expr::Select(select) => names(&select.operand, own, see),
-        Expr::List(list) => list.elements.iter().for_each(|it| names(it, own, see)),
-        Expr::Map(map) => map.entries.iter().for_each(|it| entry(&it.expr, own, see)),
-        Expr::Struct(it) => it.entries.iter().for_each(|it| entry(&it.expr, own, see)),
-        Expr::Call(call) => called(call, own, see),
-        Expr::Comprehension(walk) => {
-            names(&walk.iter_range, own, see);
-            names(&walk.accu_init, own, see);
-            let outside = own.len();
-            own.extend([walk.iter_var.as_str(), walk.accu_var.as_str()]);
-            for inner in [&walk.loop_cond, &walk.loop_step, &walk.result] {
-                names(inner, own, see);
+        Expr::Select(select) if qualified_type_name(select).is_some() => {}
+        Expr::Select(select) => visit_free_names(&select.operand, bound, visit),
+        Expr::List(list) => {
+            list.elements.iter().for_each(|element| visit_free_names(element, bound, visit))
+        }
+        Expr::Map(map) => map.entries.iter().for_each(|pair| visit_entry(&pair.expr, bound, visit)),
+        Expr::Struct(object) => {
+            object.entries.iter().for_each(|field| visit_entry(&field.expr, bound, visit))
+        }
+        Expr::Call(call) => visit_call(call, bound, visit),
+        Expr::Comprehension(fold) => {
+            visit_free_names(&fold.iter_range, bound, visit);
+            visit_free_names(&fold.accu_init, bound, visit);
+            let depth = bound.len();
+            bound.extend([fold.iter_var.as_str(), fold.accu_var.as_str()]);
+            for inner in [&fold.loop_cond, &fold.loop_step, &fold.result] {
+                visit_free_names(inner, bound, visit);
             }
-            own.truncate(outside);
+            bound.truncate(depth);
         }
     }
 }
 
-fn entry<'a>(entry: &'a EntryExpr, own: &mut Vec<&'a str>, see: &mut impl FnMut(&str, bool)) {
+fn visit_entry<'a>(
+    entry: &'a EntryExpr,
+    bound: &mut Vec<&'a str>,
+    visit: &mut impl FnMut(&str, bool),
+) {
     match entry {
-        EntryExpr::StructField(field) => names(&field.value, own, see),
-        EntryExpr::MapEntry(it) => {
-            names(&it.key, own, see);
-            names(&it.value, own, see);
+        EntryExpr::StructField(field) => visit_free_names(&field.value, bound, visit),
+        EntryExpr::MapEntry(pair) => {
+            visit_free_names(&pair.key, bound, visit);
+            visit_free_names(&pair.value, bound, visit);
         }
     }
 }
 
-fn called<'a>(call: &'a CallExpr, own: &mut Vec<&'a str>, see: &mut impl FnMut(&str, bool)) {
-    let outside = own.len();
-    let whole = spelled_out(call);
-    if let Some(target) = call.target.as_deref().filter(|_| whole.is_none()) {
-        names(target, own, see);
+fn visit_call<'a>(
+    call: &'a CallExpr,
+    bound: &mut Vec<&'a str>,
+    visit: &mut impl FnMut(&str, bool),
+) {
+    let depth = bound.len();
+    let qualified = qualified_function_name(call);
+    if let Some(target) = call.target.as_deref().filter(|_| qualified.is_none()) {
+        visit_free_names(target, bound, visit);
     }
-    if call.func_name.starts_with(|letter: char| letter.is_ascii_alphabetic()) {
-        let name = whole.as_deref().unwrap_or(&call.func_name);
-        see(name, true);
+    if call.func_name.starts_with(|ch: char| ch.is_ascii_alphabetic()) {
+        let name = qualified.as_deref().unwrap_or(&call.func_name);
+        visit(name, true);
         let is_pattern = ["matches", "find", "findAll"].contains(&name);
         if let (true, Some(Expr::Literal(LiteralValue::String(text)))) =
-            (is_pattern, call.args.last().map(|it| &it.expr))
-            && pattern(text.inner()).is_err_and(|why| is_beyond(&why))
+            (is_pattern, call.args.last().map(|arg| &arg.expr))
+            && compile_regex(text.inner()).is_err_and(|error| is_unsimulated_regex_error(&error))
         {
-            see("\\", true);
+            visit("\\", true);
         }
     }
-    // Macros that the parser leaves as they are bring names of their own.
-    let brings = match call.func_name.as_str() {
+    // Macros that the parser does not expand bind their own variables.
+    let count = match call.func_name.as_str() {
         "optMap" | "optFlatMap" => 1,
-        _ => comprehensions::names(call).unwrap_or(0),
+        _ => comprehensions::variable_count(call).unwrap_or(0),
     };
-    for brought in call.args.iter().take(brings) {
-        if let Expr::Ident(name) = &brought.expr {
-            own.push(name);
+    for variable in call.args.iter().take(count) {
+        if let Expr::Ident(name) = &variable.expr {
+            bound.push(name);
         }
     }
-    call.args.iter().for_each(|it| names(it, own, see));
-    own.truncate(outside);
+    call.args.iter().for_each(|arg| visit_free_names(arg, bound, visit));
+    bound.truncate(depth);
 }
 
-/// `matches` when a pattern has classes of Unicode.
-pub(super) fn lacking(tree: &IdedExpr) -> Vec<String> {
-    let mut is_lacking = false;
-    names(tree, &mut Vec::new(), &mut |name, _| is_lacking |= name == "\\");
-    is_lacking.then(|| "matches".to_owned()).into_iter().collect()
+/// Returns `matches` if a pattern uses Unicode classes.
+pub(super) fn unsimulated_functions(tree: &IdedExpr) -> Vec<String> {
+    let mut found = false;
+    visit_free_names(tree, &mut Vec::new(), &mut |name, _| found |= name == "\\");
+    found.then(|| "matches".to_owned()).into_iter().collect()
 }
 
-/// The first name that neither Kubernetes nor the policy knows.
-pub(super) fn undeclared(tree: &IdedExpr, variables: &[&str]) -> Option<String> {
+/// Returns the first name that is neither built in nor in `variables`.
+pub(super) fn find_undeclared(tree: &IdedExpr, variables: &[&str]) -> Option<String> {
     let mut found = None;
-    names(tree, &mut Vec::new(), &mut |name, is_function| {
+    visit_free_names(tree, &mut Vec::new(), &mut |name, is_function| {
         let is_known = name == "\\"
             || if is_function {
                 has_function(name)

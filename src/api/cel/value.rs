@@ -9,10 +9,10 @@ use serde_json::Value as Json;
 use crate::api::Quantity;
 use crate::kernel::OrderedMap;
 
-use super::list_equality::{Items, Order};
-use super::opaque_values::Special;
+use super::list_equality::{ListSemantics, ListValue};
+use super::opaque_values::OpaqueValue;
 
-/// A value.
+/// A CEL value.
 #[derive(Clone, Debug)]
 pub enum Value {
     /// `null`
@@ -30,27 +30,26 @@ pub enum Value {
     /// `b'a'`
     Bytes(Arc<[u8]>),
     /// `[1, 2]`
-    List(Arc<Items>),
-    /// `{'a': 1}`, and every object; walked through by key.
-    Map(Arc<OrderedMap<Key, Value>>),
-    /// `optional.of(1)`, or nothing.
+    List(Arc<ListValue>),
+    /// A map such as `{'a': 1}`, or an object. Iterated in key order.
+    Map(Arc<OrderedMap<MapKey, Value>>),
+    /// `optional.of(1)` or `optional.none()`.
     Optional(Option<Arc<Value>>),
     /// `quantity('64Mi')`
     Quantity(Quantity),
     /// `int`
     Type(&'static str),
-    /// A moment, an address, a version, a question about rights.
-    Special(Arc<Special>),
+    /// A library value, such as a timestamp, address, version or authorization check.
+    Special(Arc<OpaqueValue>),
 }
 
-impl From<Special> for Value {
-    fn from(own: Special) -> Self {
-        Value::Special(Arc::new(own))
+impl From<OpaqueValue> for Value {
+    fn from(value: OpaqueValue) -> Self {
+        Value::Special(Arc::new(value))
     }
 }
 
-/// Words that CEL keeps for itself. A field of a custom resource with such a name is written `self.__if__`;
-/// `self.if` finds it, too.
+/// CEL's reserved words. A custom resource field with such a name is accessed as `self.__if__` or `self.if`.
 ///
 /// Source: kubernetes/apiserver:pkg/cel/escaping.go, pkg/cel/types.go `FindStructFieldType`.
 pub const RESERVED: [&str; 21] = [
@@ -77,9 +76,9 @@ pub const RESERVED: [&str; 21] = [
     "while",
 ];
 
-/// What a map is looked up by.
+/// The key of a CEL map.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub enum Key {
+pub enum MapKey {
     /// `true`
     Bool(bool),
     /// `7`, and `7u`, which is the same key.
@@ -92,16 +91,17 @@ impl From<&Json> for Value {
     fn from(json: &Json) -> Self {
         match json {
             Json::Null => Value::Null,
-            Json::Bool(own) => Value::Bool(*own),
-            Json::Number(own) => {
-                let double = || Value::Double(own.as_f64().unwrap_or_default());
-                own.as_i64().map_or_else(double, Value::Int)
+            Json::Bool(value) => Value::Bool(*value),
+            Json::Number(number) => {
+                let double = || Value::Double(number.as_f64().unwrap_or_default());
+                number.as_i64().map_or_else(double, Value::Int)
             }
-            Json::String(own) => Value::text(own),
-            Json::Array(own) => Value::list(own.iter().map(Value::from).collect()),
-            Json::Object(own) => {
-                let pairs =
-                    own.iter().map(|(key, own)| (Key::Text(key.as_str().into()), own.into()));
+            Json::String(text) => Value::text(text),
+            Json::Array(list) => Value::list(list.iter().map(Value::from).collect()),
+            Json::Object(map) => {
+                let pairs = map
+                    .iter()
+                    .map(|(key, value)| (MapKey::Text(key.as_str().into()), value.into()));
                 Value::Map(Arc::new(pairs.collect()))
             }
         }
@@ -109,51 +109,51 @@ impl From<&Json> for Value {
 }
 
 impl Value {
-    /// A text.
+    /// Creates a string value.
     #[must_use]
     pub fn text(text: &str) -> Value {
         Value::Text(text.into())
     }
 
-    /// A list whose order counts.
+    /// Creates an ordered list.
     #[must_use]
-    pub fn list(all: Vec<Value>) -> Value {
-        Value::ordered(all, Order::Listed)
+    pub fn list(items: Vec<Value>) -> Value {
+        Value::ordered(items, ListSemantics::Listed)
     }
 
-    /// A list whose items are told apart as `order` says.
+    /// Creates a list with the given list semantics.
     #[must_use]
-    pub fn ordered(all: Vec<Value>, order: Order) -> Value {
-        Value::List(Arc::new(Items::new(all, order)))
+    pub fn ordered(items: Vec<Value>, order: ListSemantics) -> Value {
+        Value::List(Arc::new(ListValue::new(items, order)))
     }
 
-    /// The text, if it is one.
+    /// Returns the string, or `None` for other types.
     #[must_use]
     pub fn as_text(&self) -> Option<&str> {
         if let Value::Text(text) = self { Some(text) } else { None }
     }
 
-    /// Whether it is `true`, if it is a boolean.
+    /// Returns the boolean, or `None` for other types.
     #[must_use]
     pub const fn as_bool(&self) -> Option<bool> {
-        if let Value::Bool(own) = self { Some(*own) } else { None }
+        if let Value::Bool(value) = self { Some(*value) } else { None }
     }
 
-    /// As JSON; fields that are optional and empty have left already.
+    /// Converts the value to JSON. Empty optional fields were already dropped during evaluation.
     #[must_use]
     pub fn to_json(&self) -> Json {
         match self {
             Value::Null | Value::Optional(None) => Json::Null,
-            Value::Bool(own) => (*own).into(),
-            Value::Int(own) => (*own).into(),
-            Value::Uint(own) => (*own).into(),
-            Value::Double(own) => (*own).into(),
-            Value::List(own) => own.iter().map(Value::to_json).collect(),
-            Value::Map(own) => {
-                let pairs = own.iter().map(|(key, value)| (key.to_string(), value.to_json()));
+            Value::Bool(value) => (*value).into(),
+            Value::Int(value) => (*value).into(),
+            Value::Uint(value) => (*value).into(),
+            Value::Double(value) => (*value).into(),
+            Value::List(list) => list.iter().map(Value::to_json).collect(),
+            Value::Map(map) => {
+                let pairs = map.iter().map(|(key, value)| (key.to_string(), value.to_json()));
                 Json::Object(pairs.collect())
             }
-            Value::Optional(Some(own)) => own.to_json(),
+            Value::Optional(Some(value)) => value.to_json(),
             Value::Text(_)
             | Value::Bytes(_)
             | Value::Quantity(_)
@@ -162,7 +162,7 @@ impl Value {
         }
     }
 
-    /// The name of its type.
+    /// Returns the CEL type name.
     #[must_use]
     pub fn type_name(&self) -> &'static str {
         match self {
@@ -178,31 +178,31 @@ impl Value {
             Value::Optional(_) => "optional_type",
             Value::Quantity(_) => "kubernetes.Quantity",
             Value::Type(_) => "type",
-            Value::Special(own) => own.type_name(),
+            Value::Special(value) => value.type_name(),
         }
     }
 
-    /// Whether there is nothing in it: `0`, `''`, `[]`, the first moment of year 1.
+    /// Whether this is its type's zero value, such as `0`, `''`, `[]` or the start of year 1.
     ///
     /// Source: google/cel-go:common/types `IsZeroValue`.
     #[must_use]
     pub fn is_zero(&self) -> bool {
         match self {
             Value::Null => true,
-            Value::Bool(own) => !own,
-            Value::Int(own) => *own == 0,
-            Value::Uint(own) => *own == 0,
-            Value::Double(own) => *own == 0.0,
-            Value::Text(own) => own.is_empty(),
-            Value::Bytes(own) => own.is_empty(),
-            Value::List(own) => own.is_empty(),
-            Value::Map(own) => own.is_empty(),
-            Value::Special(own) => own.is_zero(),
+            Value::Bool(value) => !value,
+            Value::Int(value) => *value == 0,
+            Value::Uint(value) => *value == 0,
+            Value::Double(value) => *value == 0.0,
+            Value::Text(text) => text.is_empty(),
+            Value::Bytes(bytes) => bytes.is_empty(),
+            Value::List(list) => list.is_empty(),
+            Value::Map(map) => map.is_empty(),
+            Value::Special(value) => value.is_zero(),
             Value::Optional(_) | Value::Quantity(_) | Value::Type(_) => false,
         }
     }
 
-    /// How it compares; none for values that have no order, or not one in common.
+    /// Compares two values. Returns `None` if they are not comparable.
     #[must_use]
     pub fn compare(&self, other: &Value) -> Option<Ordering> {
         match (self, other) {
@@ -216,7 +216,7 @@ impl Value {
 }
 
 impl PartialEq for Value {
-    /// Numbers are equal whatever their types; everything else only to its like.
+    /// Numbers are compared across numeric types. Other values must have the same type.
     fn eq(&self, other: &Self) -> bool {
         match (self, other) {
             (Value::Null, Value::Null) => true,
@@ -231,55 +231,54 @@ impl PartialEq for Value {
     }
 }
 
-impl Key {
-    /// The key that a value is; none for what cannot be one.
-    pub(super) fn of(value: &Value) -> Option<Key> {
-        match (value, super::numbers::whole(value)) {
-            (Value::Bool(own), _) => Some(Key::Bool(*own)),
-            (Value::Text(own), _) => Some(Key::Text(own.clone())),
-            (_, whole) => whole.map(Key::Int),
+impl MapKey {
+    /// Returns `None` if the value is not a valid map key.
+    pub(super) fn from_value(value: &Value) -> Option<MapKey> {
+        match (value, super::numbers::to_exact_i64(value)) {
+            (Value::Bool(value), _) => Some(MapKey::Bool(*value)),
+            (Value::Text(text), _) => Some(MapKey::Text(text.clone())),
+            (_, integer) => integer.map(MapKey::Int),
         }
     }
 
-    /// The key as a value.
-    pub(super) fn value(&self) -> Value {
+    pub(super) fn to_value(&self) -> Value {
         match self {
-            Key::Bool(own) => Value::Bool(*own),
-            Key::Int(own) => Value::Int(*own),
-            Key::Text(own) => Value::Text(own.clone()),
+            MapKey::Bool(value) => Value::Bool(*value),
+            MapKey::Int(value) => Value::Int(*value),
+            MapKey::Text(text) => Value::Text(text.clone()),
         }
     }
 }
 
-impl fmt::Display for Key {
+impl fmt::Display for MapKey {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        self.value().fmt(f)
+        self.to_value().fmt(f)
     }
 }
 
 impl fmt::Display for Value {
-    /// As `format` writes it for `%s`.
+    /// Formats the value like `%s` in `format`.
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Value::Null | Value::Optional(None) => f.write_str("null"),
-            Value::Bool(own) => own.fmt(f),
-            Value::Int(own) => own.fmt(f),
-            Value::Uint(own) => own.fmt(f),
-            Value::Double(own) => own.fmt(f),
-            Value::Text(own) => f.write_str(own),
-            Value::Bytes(own) => f.write_str(&String::from_utf8_lossy(own)),
-            Value::Quantity(own) => own.fmt(f),
-            Value::Type(own) => f.write_str(own),
-            Value::Special(own) => own.fmt(f),
-            Value::Optional(Some(own)) => own.fmt(f),
-            Value::List(own) => {
-                let all: Vec<String> = own.iter().map(Value::to_string).collect();
-                write!(f, "[{}]", all.join(", "))
+            Value::Bool(value) => value.fmt(f),
+            Value::Int(value) => value.fmt(f),
+            Value::Uint(value) => value.fmt(f),
+            Value::Double(value) => value.fmt(f),
+            Value::Text(text) => f.write_str(text),
+            Value::Bytes(bytes) => f.write_str(&String::from_utf8_lossy(bytes)),
+            Value::Quantity(value) => value.fmt(f),
+            Value::Type(name) => f.write_str(name),
+            Value::Special(value) => value.fmt(f),
+            Value::Optional(Some(value)) => value.fmt(f),
+            Value::List(list) => {
+                let items: Vec<String> = list.iter().map(Value::to_string).collect();
+                write!(f, "[{}]", items.join(", "))
             }
-            Value::Map(own) => {
-                let all: Vec<String> =
-                    own.iter().map(|(key, value)| format!("{key}: {value}")).collect();
-                write!(f, "{{{}}}", all.join(", "))
+            Value::Map(map) => {
+                let items: Vec<String> =
+                    map.iter().map(|(key, value)| format!("{key}: {value}")).collect();
+                write!(f, "{{{}}}", items.join(", "))
             }
         }
     }

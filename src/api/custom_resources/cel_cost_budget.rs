@@ -2,128 +2,145 @@
 //! so lists and strings count at the schema's maximum length: `maxItems` and `maxLength` make a
 //! rule cheaper.
 //!
-//! Simplified: the estimate is lower than that of Kubernetes (see [`Expression::least_cost`]), so a rule just
-//! above the limit is taken. The cost of messages, and that of all rules together, is not estimated.
+//! Simplified: the estimate is lower than Kubernetes' (see [`Expression::least_cost`]), so a rule just above
+//! the limit is accepted. The cost of message expressions and the total cost of all rules are not estimated.
 //! Source: kubernetes/apiserver:pkg/cel/common/schemas.go, pkg/cel/limits.go;
 //! kubernetes/apiextensions-apiserver:pkg/apis/apiextensions/validation/{validation,cel_validation}.go.
 
 use serde_json::Value as Json;
 
-use crate::api::cel::{Expression, Sizes};
+use crate::api::cel::{Expression, SchemaSizes};
 
-use super::cel_values::escaped;
-use super::normalization::{field, others, says};
-use super::structural_schema_check::{fields, kind};
+use super::cel_values::escape_field_name;
+use super::normalization::{additional_properties, is_true, property_schema};
+use super::structural_schema_check::{declared_properties, declared_type};
 
-/// The most that a rule may cost, in CEL's units of cost: `StaticEstimatedCostLimit`.
+/// The maximum estimated cost of a rule: upstream's `StaticEstimatedCostLimit`.
 const LIMIT: u64 = 10_000_000;
-/// Largest request \[bytes\].
+/// The maximum request size in bytes.
 const REQUEST_MAX: u64 = 3 * 1024 * 1024;
-/// The two quotes or brackets around a text, a list or a map \[bytes\].
-const AROUND: u64 = 2;
+/// The size of the quotes or brackets around a string, list or map.
+const DELIMITER_BYTES: u64 = 2;
 
-/// A value with this schema.
 #[derive(Clone, Copy)]
-struct Sized<'a>(&'a Json);
+struct SizedSchema<'a>(&'a Json);
 
-impl PartialEq for Sized<'_> {
+impl PartialEq for SizedSchema<'_> {
     fn eq(&self, other: &Self) -> bool {
         std::ptr::eq(self.0, other.0)
     }
 }
 
-impl Sizes for Sized<'_> {
+impl SchemaSizes for SizedSchema<'_> {
     fn field(self, name: &str) -> Option<Self> {
-        let others = || fields(self.0).find(|(own, _)| escaped(own) == name).map(|(_, own)| own);
-        field(self.0, name).or_else(others).map(Sized)
+        let by_escaped_name = || {
+            declared_properties(self.0)
+                .find(|(key, _)| escape_field_name(key) == name)
+                .map(|(_, schema)| schema)
+        };
+        property_schema(self.0, name).or_else(by_escaped_name).map(SizedSchema)
     }
 
     fn items(self) -> Option<Self> {
-        let own = if self.is_list() { self.0.get("items") } else { others(self.0) };
-        own.map(Sized)
+        let schema =
+            if self.is_list() { self.0.get("items") } else { additional_properties(self.0) };
+        schema.map(SizedSchema)
     }
 
     fn is_list(self) -> bool {
-        kind(self.0) == "array"
+        declared_type(self.0) == "array"
     }
 
     fn most(self) -> u64 {
-        let own = self.0;
-        let text = || bound(own, "maxLength").map(|most| most.saturating_mul(4));
-        if says(own, "x-kubernetes-int-or-string") {
-            return text().unwrap_or(REQUEST_MAX - AROUND);
+        let schema = self.0;
+        let text = || schema_limit(schema, "maxLength").map(|max| max.saturating_mul(4));
+        if is_true(schema, "x-kubernetes-int-or-string") {
+            return text().unwrap_or(REQUEST_MAX - DELIMITER_BYTES);
         }
-        let fitting = |own: &Json, beside: u64| (REQUEST_MAX - AROUND) / (least(own) + beside);
-        match (kind(own), own.get("format").and_then(Json::as_str)) {
-            ("array", _) => bound(own, "maxItems")
-                .unwrap_or_else(|| own.get("items").map_or(0, |own| fitting(own, 1))),
-            ("object", _) => others(own).map_or(0, |inner| {
-                bound(own, "maxProperties").unwrap_or_else(|| fitting(inner, 6))
+        let max_count = |schema: &Json, overhead: u64| {
+            (REQUEST_MAX - DELIMITER_BYTES) / (min_json_size(schema) + overhead)
+        };
+        match (declared_type(schema), schema.get("format").and_then(Json::as_str)) {
+            ("array", _) => schema_limit(schema, "maxItems")
+                .unwrap_or_else(|| schema.get("items").map_or(0, |items| max_count(items, 1))),
+            ("object", _) => additional_properties(schema).map_or(0, |inner| {
+                schema_limit(schema, "maxProperties").unwrap_or_else(|| max_count(inner, 6))
             }),
             ("string", Some("date" | "date-time" | "duration")) => 0,
-            ("string", Some("byte")) => bound(own, "maxLength").unwrap_or(REQUEST_MAX - AROUND),
-            ("string", _) => text().or_else(|| longest(own)).unwrap_or(REQUEST_MAX - AROUND),
+            ("string", Some("byte")) => {
+                schema_limit(schema, "maxLength").unwrap_or(REQUEST_MAX - DELIMITER_BYTES)
+            }
+            ("string", _) => text()
+                .or_else(|| longest_enum_value(schema))
+                .unwrap_or(REQUEST_MAX - DELIMITER_BYTES),
             _ => 0,
         }
     }
 }
 
-/// The number that a word of a schema gives, such as `maxItems`.
-fn bound(schema: &Json, word: &str) -> Option<u64> {
-    let own = schema.get(word).filter(|own| !own.is_null())?;
-    Some(own.as_u64().unwrap_or(0))
+/// Returns the value of a numeric keyword such as `maxItems`.
+fn schema_limit(schema: &Json, keyword: &str) -> Option<u64> {
+    let value = schema.get(keyword).filter(|value| !value.is_null())?;
+    Some(value.as_u64().unwrap_or(0))
 }
 
-/// The length of the longest text in `enum` \[bytes\].
-fn longest(schema: &Json) -> Option<u64> {
-    let all = schema.get("enum")?.as_array().filter(|all| !all.is_empty())?;
-    all.iter().map(|own| own.as_str().map_or(0, str::len) as u64).max()
+/// Returns the length in bytes of the longest string in `enum`.
+fn longest_enum_value(schema: &Json) -> Option<u64> {
+    let values = schema.get("enum")?.as_array().filter(|values| !values.is_empty())?;
+    values.iter().map(|value| value.as_str().map_or(0, str::len) as u64).max()
 }
 
-/// The fewest bytes that a value takes in JSON.
-fn least(schema: &Json) -> u64 {
-    if says(schema, "x-kubernetes-int-or-string") {
+fn min_json_size(schema: &Json) -> u64 {
+    if is_true(schema, "x-kubernetes-int-or-string") {
         return 1;
     }
-    match (kind(schema), schema.get("format").and_then(Json::as_str)) {
+    match (declared_type(schema), schema.get("format").and_then(Json::as_str)) {
         ("boolean", _) => 4,
         ("integer" | "number", _) => 1,
         ("string", Some("date")) => 12,
         ("string", Some("date-time")) => 21,
         ("string", Some("duration")) => 3,
-        ("object", _) if others(schema).is_none() => {
+        ("object", _) if additional_properties(schema).is_none() => {
             let required = schema.get("required").and_then(Json::as_array).into_iter().flatten();
-            let named = required.filter_map(Json::as_str).map(|name| (name, field(schema, name)));
-            let has_default = |own: &Json| own.get("default").is_some_and(|own| !own.is_null());
-            let written = named.filter(|(_, own)| !own.is_some_and(has_default));
-            let size = |(name, own): (&str, Option<&Json>)| {
-                name.len() as u64 + own.map_or(AROUND, least) + 4
+            let named =
+                required.filter_map(Json::as_str).map(|name| (name, property_schema(schema, name)));
+            let has_default =
+                |schema: &Json| schema.get("default").is_some_and(|value| !value.is_null());
+            let mandatory = named.filter(|(_, schema)| !schema.is_some_and(has_default));
+            let size = |(name, schema): (&str, Option<&Json>)| {
+                name.len() as u64 + schema.map_or(DELIMITER_BYTES, min_json_size) + 4
             };
-            AROUND + written.map(size).sum::<u64>()
+            DELIMITER_BYTES + mandatory.map(size).sum::<u64>()
         }
-        _ => AROUND,
+        _ => DELIMITER_BYTES,
     }
 }
 
-/// How many values of one part of a schema an object can have; none when no bound is written.
+/// The maximum number of times that a schema node occurs in an object, or `None` if unbounded.
 #[derive(Clone, Copy)]
-pub(super) struct Count(Option<u64>);
+pub(super) struct Cardinality(Option<u64>);
 
-impl Count {
-    /// The whole object.
-    pub(super) const ONE: Count = Count(Some(1));
+impl Cardinality {
+    /// The cardinality of the root object.
+    pub(super) const ONE: Cardinality = Cardinality(Some(1));
 
-    /// As many as fit into each of these: `word` is `items` or `additionalProperties`.
-    pub(super) fn each(self, schema: &Json, word: &str) -> Count {
-        let most = if word == "items" { "maxItems" } else { "maxProperties" };
-        Count(self.0.zip(bound(schema, most)).map(|(all, most)| all.saturating_mul(most)))
+    /// Returns the cardinality of the elements under `items` or `additionalProperties`.
+    pub(super) fn for_elements(self, schema: &Json, keyword: &str) -> Cardinality {
+        let max = if keyword == "items" { "maxItems" } else { "maxProperties" };
+        Cardinality(
+            self.0.zip(schema_limit(schema, max)).map(|(count, max)| count.saturating_mul(max)),
+        )
     }
 }
 
-/// Why a rule about each of the values of a schema costs too much, if that is certain.
-pub(super) fn exceeded(rule: &Expression, schema: &Json, count: Count) -> Option<String> {
-    let count = count.0.unwrap_or_else(|| REQUEST_MAX / (least(schema) + 1));
-    let cost = rule.least_cost(Sized(schema)).saturating_mul(count);
+/// Returns an error message if the rule's estimated cost exceeds the limit.
+pub(super) fn cost_limit_error(
+    rule: &Expression,
+    schema: &Json,
+    count: Cardinality,
+) -> Option<String> {
+    let count = count.0.unwrap_or_else(|| REQUEST_MAX / (min_json_size(schema) + 1));
+    let cost = rule.least_cost(SizedSchema(schema)).saturating_mul(count);
     (cost > LIMIT).then(|| {
         let factor = (cost / LIMIT).min(100);
         format!(
@@ -137,33 +154,43 @@ mod tests {
     use super::*;
     use serde_json::json;
 
-    fn is_too_dear(schema: &Json, rule: &str) -> bool {
+    fn exceeds_budget(schema: &Json, rule: &str) -> bool {
         let rule = Expression::read(rule).expect("a rule");
-        exceeded(&rule, schema, Count::ONE).is_some()
+        cost_limit_error(&rule, schema, Cardinality::ONE).is_some()
     }
 
     #[test]
-    fn loops_in_loops_need_a_bound() {
-        let list = |most: Json, length: Json| {
-            json!({"type": "array", "maxItems": most, "items": {"type": "object", "properties": {
+    fn nested_loops_exceed_the_budget_without_size_limits() {
+        let list = |max: Json, length: Json| {
+            json!({"type": "array", "maxItems": max, "items": {"type": "object", "properties": {
                 "name": {"type": "string", "maxLength": length}, "size": {"type": "integer"}}}})
         };
         let unique = "self.all(x, self.exists_one(y, x.name == y.name))";
-        assert!(is_too_dear(&list(json!(null), json!(null)), unique));
-        assert!(is_too_dear(&list(json!(100), json!(null)), unique));
-        assert!(!is_too_dear(&list(json!(100), json!(63)), unique));
-        assert!(!is_too_dear(&list(json!(null), json!(63)), "self.all(x, x.size > 1)"));
-        assert!(is_too_dear(&list(json!(null), json!(null)), "self.all(x, x.name.contains('a'))"));
+        assert!(exceeds_budget(&list(json!(null), json!(null)), unique));
+        assert!(exceeds_budget(&list(json!(100), json!(null)), unique));
+        assert!(!exceeds_budget(&list(json!(100), json!(63)), unique));
+        assert!(!exceeds_budget(&list(json!(null), json!(63)), "self.all(x, x.size > 1)"));
+        assert!(exceeds_budget(
+            &list(json!(null), json!(null)),
+            "self.all(x, x.name.contains('a'))"
+        ));
     }
 
     #[test]
-    fn a_rule_counts_for_every_value_of_its_kind() {
+    fn rule_cost_is_multiplied_by_cardinality() {
         let rule = Expression::read("self.contains('a')").expect("a rule");
-        let own = json!({"type": "string"});
-        let list = json!({"type": "array", "maxItems": 10, "items": own});
-        assert!(exceeded(&rule, &own, Count::ONE).is_none());
-        assert!(exceeded(&rule, &own, Count::ONE.each(&list, "items")).is_none());
-        let why = exceeded(&rule, &own, Count::ONE.each(&json!({"type": "array"}), "items"));
-        assert!(why.expect("too much").contains("by factor of more than 100x"));
+        let schema = json!({"type": "string"});
+        let list = json!({"type": "array", "maxItems": 10, "items": schema});
+        assert!(cost_limit_error(&rule, &schema, Cardinality::ONE).is_none());
+        assert!(
+            cost_limit_error(&rule, &schema, Cardinality::ONE.for_elements(&list, "items"))
+                .is_none()
+        );
+        let error = cost_limit_error(
+            &rule,
+            &schema,
+            Cardinality::ONE.for_elements(&json!({"type": "array"}), "items"),
+        );
+        assert!(error.expect("too much").contains("by factor of more than 100x"));
     }
 }

@@ -1,7 +1,7 @@
 //! Evaluates the CEL rules of `x-kubernetes-validations` on an object and its fields.
 //!
-//! A rule that speaks of `oldSelf` compares with what was there before; without a past it is left out,
-//! unless it says that it can do without (`optionalOldSelf`).
+//! A rule that uses `oldSelf` is a transition rule. It is skipped if there is no old value, unless it sets
+//! `optionalOldSelf`.
 //!
 //! Simplified: a rule with functions that are not simulated counts as true.
 //! Source: kubernetes/apiextensions-apiserver:pkg/apiserver/schema/cel/validation.go.
@@ -14,290 +14,328 @@ use crate::api::cel::{BUDGET, EXCEEDED, Expression, Value, Variables};
 use crate::api::validation::{ErrorType, FieldError};
 use crate::kernel::OrderedMap;
 
-use super::normalization::{field, others};
-use super::object_validation::Past;
-use super::{COMMON, cel_values, child, quoted, shown};
+use super::normalization::{additional_properties, property_schema};
+use super::object_validation::OldListItems;
+use super::{META_FIELDS, cel_values, child_path, display_path, display_value};
 
-/// Longer messages are not sent \[bytes\].
+/// The maximum size of an evaluated message in bytes.
 /// Source: kubernetes/apiserver:pkg/apis/cel/config.go `MaxEvaluatedMessageExpressionSizeBytes`.
 const MESSAGE_MAX: usize = 5 * 1024;
 
 const OUT_OF_BUDGET: &str =
     "validation failed due to running out of cost budget, no further validation rules will be run";
 
-/// No further rule is worked out: together they have cost too much.
-struct Spent;
+/// The cost budget is used up, so no further rules are evaluated.
+struct BudgetExhausted;
 
-/// One part of an object, as rules see it.
+/// A value within an object, with its schema.
 #[derive(Clone, Copy)]
-struct Part<'a> {
+struct RuleTarget<'a> {
     schema: &'a Json,
     value: &'a Json,
-    /// What was in its place.
+    /// The corresponding value in the old object.
     old: Option<&'a Json>,
-    /// Whether the part that it belongs to has not changed.
-    is_kept: bool,
+    /// Whether the parent value is unchanged.
+    unchanged: bool,
 }
 
-/// What an expression can name.
-struct Seen {
-    own: Value,
+/// The CEL variables `self` and `oldSelf`.
+struct RuleVariables {
+    value: Value,
     old: Option<Value>,
 }
 
-impl Variables for Seen {
+impl Variables for RuleVariables {
     fn get(&self, name: &str) -> Option<Result<Value, String>> {
         match name {
-            "self" => Some(Ok(self.own.clone())),
+            "self" => Some(Ok(self.value.clone())),
             "oldSelf" => self.old.clone().map(Ok),
             _ => None,
         }
     }
 }
 
-/// An expression that was read, and what counts of it wherever it is used.
 #[derive(Clone)]
-struct Known {
+struct CompiledRule {
     expression: Expression,
-    /// Whether it compares with what was there before.
+    /// Whether the rule uses `oldSelf`.
     is_transition: bool,
-    /// Whether it has functions that are not simulated.
-    is_lacking: bool,
+    /// Whether the rule uses functions that are not simulated.
+    is_unsimulated: bool,
 }
 
-/// What is found, and what may still be spent.
-struct Judge {
+/// Collects rule violations and tracks the remaining cost budget.
+struct RuleValidator {
     errors: Vec<FieldError>,
-    left: u64,
-    /// What was read, by its text: each item of a list has the same rules.
-    known: OrderedMap<String, Result<Known, String>>,
+    budget: u64,
+    /// Compiled expressions by source text, since all items of a list share their rules.
+    cache: OrderedMap<String, Result<CompiledRule, String>>,
 }
 
 /// Whether a schema has rules anywhere.
 pub(super) fn has_rules(schema: &Json) -> bool {
-    let own = schema.get("x-kubernetes-validations").and_then(Json::as_array);
-    let inner = ["items", "additionalProperties"].into_iter().filter_map(|word| schema.get(word));
+    let rules = schema.get("x-kubernetes-validations").and_then(Json::as_array);
+    let inner =
+        ["items", "additionalProperties"].into_iter().filter_map(|keyword| schema.get(keyword));
     let fields = schema.get("properties").and_then(Json::as_object);
-    let all = schema.get("allOf").and_then(Json::as_array);
-    own.is_some_and(|own| !own.is_empty())
-        || inner.chain(all.into_iter().flatten()).any(has_rules)
-        || fields.is_some_and(|own| own.values().any(has_rules))
+    let all_of = schema.get("allOf").and_then(Json::as_array);
+    rules.is_some_and(|rules| !rules.is_empty())
+        || inner.chain(all_of.into_iter().flatten()).any(has_rules)
+        || fields.is_some_and(|fields| fields.values().any(has_rules))
 }
 
-/// Everything that is not true.
-pub(super) fn check(schema: &Json, new: &Json, old: Option<&Json>) -> Vec<FieldError> {
-    let mut judge = Judge { errors: Vec::new(), left: BUDGET, known: OrderedMap::new() };
-    let whole = Part { schema, value: new, old, is_kept: false };
-    // When everything is spent, the last error says so.
-    let _: Result<(), Spent> = judge.node(whole, schema, "");
-    judge.errors
+/// Evaluates all rules and returns the violations.
+pub(super) fn validate_rules(schema: &Json, new: &Json, old: Option<&Json>) -> Vec<FieldError> {
+    let mut validator =
+        RuleValidator { errors: Vec::new(), budget: BUDGET, cache: OrderedMap::new() };
+    let root = RuleTarget { schema, value: new, old, unchanged: false };
+    // An exhausted budget has already been reported as the last error.
+    let _: Result<(), BudgetExhausted> = validator.validate_node(root, schema, "");
+    validator.errors
 }
 
-impl Judge {
-    /// Looks at a part and at all that is in it; `rules` is the schema that has the rules: the part's own,
-    /// or one that it must fit besides.
-    fn node(&mut self, part: Part<'_>, rules: &Json, path: &str) -> Result<(), Spent> {
-        let Part { schema, value, old, is_kept } = part;
+impl RuleValidator {
+    /// Validates a value recursively. `rules` is the value's own schema or one of its `allOf` schemas.
+    fn validate_node(
+        &mut self,
+        target: RuleTarget<'_>,
+        rules: &Json,
+        path: &str,
+    ) -> Result<(), BudgetExhausted> {
+        let RuleTarget { schema, value, old, unchanged } = target;
         if value.is_null() || !has_rules(rules) {
             return Ok(());
         }
-        self.rules(part, rules, path)?;
-        for own in rules.get("allOf").and_then(Json::as_array).into_iter().flatten() {
-            self.node(part, own, path)?;
+        self.check_rules(target, rules, path)?;
+        for subschema in rules.get("allOf").and_then(Json::as_array).into_iter().flatten() {
+            self.validate_node(target, subschema, path)?;
         }
-        let is_kept = old.map_or(is_kept, |own| own == value);
+        let unchanged = old.map_or(unchanged, |old| old == value);
         for (name, value) in value.as_object().into_iter().flatten() {
-            let known = field(rules, name).zip(field(schema, name));
-            let (at, known) = match known {
-                Some(known) => (child(path, name), Some(known)),
-                None => (format!("{path}[{name}]"), others(rules).zip(others(schema))),
+            let schemas = property_schema(rules, name).zip(property_schema(schema, name));
+            let (at, schemas) = match schemas {
+                Some(schemas) => (child_path(path, name), Some(schemas)),
+                None => (
+                    format!("{path}[{name}]"),
+                    additional_properties(rules).zip(additional_properties(schema)),
+                ),
             };
-            let Some((rules, schema)) = known else { continue };
-            let is_common = path.is_empty() && COMMON.contains(&name.as_str());
-            let old = old.and_then(|own| own.get(name)).filter(|own| !own.is_null());
-            let part = Part { schema, value, old, is_kept: is_kept && !is_common };
-            self.node(part, rules, &at)?;
+            let Some((rules, schema)) = schemas else { continue };
+            let is_common = path.is_empty() && META_FIELDS.contains(&name.as_str());
+            let old = old.and_then(|old| old.get(name)).filter(|old| !old.is_null());
+            let target = RuleTarget { schema, value, old, unchanged: unchanged && !is_common };
+            self.validate_node(target, rules, &at)?;
         }
         let Some(items) = value.as_array() else { return Ok(()) };
-        let Some((rules, own)) = rules.get("items").zip(schema.get("items")) else { return Ok(()) };
-        let past = Past::of(schema, old);
-        for (place, value) in items.iter().enumerate() {
-            let part = Part { schema: own, value, old: past.get(schema, value), is_kept };
-            self.node(part, rules, &format!("{path}[{place}]"))?;
+        let Some((rules, item_schema)) = rules.get("items").zip(schema.get("items")) else {
+            return Ok(());
+        };
+        let old_items = OldListItems::new(schema, old);
+        for (index, value) in items.iter().enumerate() {
+            let target = RuleTarget {
+                schema: item_schema,
+                value,
+                old: old_items.get(schema, value),
+                unchanged,
+            };
+            self.validate_node(target, rules, &format!("{path}[{index}]"))?;
         }
         Ok(())
     }
 
-    /// Reads an expression, if it is a new one.
+    /// Parses an expression, using the cache.
     ///
-    /// Errors: what is wrong with its syntax.
-    fn read(&mut self, text: &str) -> Result<Known, String> {
-        if let Some(known) = self.known.get(text) {
-            return known.clone();
+    /// Errors: a syntax error.
+    fn compile(&mut self, text: &str) -> Result<CompiledRule, String> {
+        if let Some(compiled) = self.cache.get(text) {
+            return compiled.clone();
         }
-        let found = Expression::read(text).map(|expression| Known {
-            is_transition: expression.undeclared(&["self"]).is_some_and(|own| own == "oldSelf"),
-            is_lacking: !expression.lacks().is_empty(),
+        let result = Expression::read(text).map(|expression| CompiledRule {
+            is_transition: expression.undeclared(&["self"]).is_some_and(|name| name == "oldSelf"),
+            is_unsimulated: !expression.lacks().is_empty(),
             expression,
         });
-        self.known.insert(text.to_owned(), found.clone());
-        found
+        self.cache.insert(text.to_owned(), result.clone());
+        result
     }
 
-    fn rules(&mut self, part: Part<'_>, rules: &Json, path: &str) -> Result<(), Spent> {
-        let all = rules.get("x-kubernetes-validations").and_then(Json::as_array);
-        let Some(all) = all.filter(|own| !own.is_empty()) else { return Ok(()) };
-        let own = cel_values::value(part.value, Some(part.schema));
-        let old = part.old.map(|old| cel_values::value(old, Some(part.schema)));
-        for rule in all {
-            let may_lack = rule["optionalOldSelf"] == true;
-            let old = if may_lack {
+    fn check_rules(
+        &mut self,
+        target: RuleTarget<'_>,
+        rules: &Json,
+        path: &str,
+    ) -> Result<(), BudgetExhausted> {
+        let rules = rules.get("x-kubernetes-validations").and_then(Json::as_array);
+        let Some(rules) = rules.filter(|rules| !rules.is_empty()) else { return Ok(()) };
+        let value = cel_values::to_cel_value(target.value, Some(target.schema));
+        let old = target.old.map(|old| cel_values::to_cel_value(old, Some(target.schema)));
+        for rule in rules {
+            let optional_old = rule["optionalOldSelf"] == true;
+            let old = if optional_old {
                 Some(Value::Optional(old.clone().map(Arc::new)))
             } else {
                 old.clone()
             };
-            self.rule(part, rule, &Seen { own: own.clone(), old }, path)?;
+            self.check_rule(target, rule, &RuleVariables { value: value.clone(), old }, path)?;
         }
         Ok(())
     }
 
-    fn rule(&mut self, part: Part<'_>, rule: &Json, seen: &Seen, path: &str) -> Result<(), Spent> {
+    fn check_rule(
+        &mut self,
+        target: RuleTarget<'_>,
+        rule: &Json,
+        variables: &RuleVariables,
+        path: &str,
+    ) -> Result<(), BudgetExhausted> {
         let text = |field: &str| rule[field].as_str().unwrap_or_default();
-        let kind = part.schema["type"].as_str().unwrap_or_default();
-        let Known { expression, is_transition, is_lacking } = match self.read(text("rule")) {
-            Ok(known) => known,
-            Err(why) => {
-                self.refuse(path, kind, &format!("rule compile error: compilation failed: {why}"));
-                return Ok(());
-            }
-        };
-        if is_transition && seen.old.is_none() || is_lacking {
+        let kind = target.schema["type"].as_str().unwrap_or_default();
+        let CompiledRule { expression, is_transition, is_unsimulated } =
+            match self.compile(text("rule")) {
+                Ok(compiled) => compiled,
+                Err(error) => {
+                    self.push_rule_error(
+                        path,
+                        kind,
+                        &format!("rule compile error: compilation failed: {error}"),
+                    );
+                    return Ok(());
+                }
+            };
+        if is_transition && variables.old.is_none() || is_unsimulated {
             return Ok(());
         }
         let message = text("message").trim();
-        let named = if message.is_empty() { text("rule").trim() } else { message };
-        if self.holds(&expression, seen, (path, kind, named))? {
+        let label = if message.is_empty() { text("rule").trim() } else { message };
+        if self.evaluate_rule(&expression, variables, (path, kind, label))? {
             return Ok(());
         }
-        let at = placed(path, text("fieldPath"), part.schema);
-        let said = self.message(text("messageExpression"), seen);
-        // A part that is as it was is not refused for what was wrong already.
-        let is_kept = !is_transition && part.old.map_or(part.is_kept, |old| old == part.value);
-        let said = match said {
-            Ok(said) => said,
-            Err(why) => {
-                if !is_kept {
-                    self.refuse(&at, kind, &why);
+        let at = resolve_field_path(path, text("fieldPath"), target.schema);
+        let detail = self.evaluate_message(text("messageExpression"), variables);
+        // Ratcheting: an unchanged value is not rejected for an existing violation.
+        let unchanged =
+            !is_transition && target.old.map_or(target.unchanged, |old| old == target.value);
+        let detail = match detail {
+            Ok(detail) => detail,
+            Err(error) => {
+                if !unchanged {
+                    self.push_rule_error(&at, kind, &error);
                 }
-                return Err(Spent);
+                return Err(BudgetExhausted);
             }
         };
-        let said = said.unwrap_or_else(|| match message {
+        let detail = detail.unwrap_or_else(|| match message {
             "" => format!("failed rule: {}", text("rule").trim()),
             message => message.to_owned(),
         });
-        if !is_kept {
-            self.errors.push(refusal(&at, part.value, &said, text("reason")));
+        if !unchanged {
+            self.errors.push(violation_error(&at, target.value, &detail, text("reason")));
         }
         Ok(())
     }
 
-    /// Whether a rule is true, or has failed, which is said then.
+    /// Returns `false` if the rule is violated. An evaluation error is recorded and returns `true`.
     ///
-    /// Errors: no further rule counts.
-    fn holds(
+    /// Errors: a cost limit is exceeded.
+    fn evaluate_rule(
         &mut self,
         expression: &Expression,
-        seen: &Seen,
-        (path, kind, named): (&str, &str, &str),
-    ) -> Result<bool, Spent> {
-        let Ok(found) = self.evaluate(expression, seen) else {
-            self.refuse(path, kind, OUT_OF_BUDGET);
-            return Err(Spent);
+        variables: &RuleVariables,
+        (path, kind, label): (&str, &str, &str),
+    ) -> Result<bool, BudgetExhausted> {
+        let Ok(result) = self.evaluate(expression, variables) else {
+            self.push_rule_error(path, kind, OUT_OF_BUDGET);
+            return Err(BudgetExhausted);
         };
-        let why = match found {
-            Ok(found) => return Ok(found.as_bool() == Some(true)),
-            Err(why) => why,
+        let error = match result {
+            Ok(result) => return Ok(result.as_bool() == Some(true)),
+            Err(error) => error,
         };
-        if why == EXCEEDED {
-            let what =
+        if error == EXCEEDED {
+            let reason =
                 "no further validation rules will be run due to call cost exceeds limit for rule";
-            self.refuse(path, kind, &format!("'{why}': {what}: {named}"));
-            return Err(Spent);
+            self.push_rule_error(path, kind, &format!("'{error}': {reason}: {label}"));
+            return Err(BudgetExhausted);
         }
-        let said = if why.starts_with("no such overload") {
-            let what = "call arguments did not match a supported operator, function or macro signature for rule";
-            format!("'{why}': {what}: {named}")
+        let detail = if error.starts_with("no such overload") {
+            let reason = "call arguments did not match a supported operator, function or macro signature for rule";
+            format!("'{error}': {reason}: {label}")
         } else {
-            format!("{why} evaluating rule: {named}")
+            format!("{error} evaluating rule: {label}")
         };
-        self.refuse(path, kind, &said);
+        self.push_rule_error(path, kind, &detail);
         Ok(true)
     }
 
-    /// What an expression comes to.
-    ///
-    /// Errors: it costs more than is left.
+    /// Evaluates an expression and charges its cost to the budget.
     fn evaluate(
         &mut self,
         expression: &Expression,
-        seen: &Seen,
-    ) -> Result<Result<Value, String>, Spent> {
-        let (found, cost) = expression.count(seen);
-        self.left = self.left.checked_sub(cost).ok_or(Spent)?;
-        Ok(found)
+        variables: &RuleVariables,
+    ) -> Result<Result<Value, String>, BudgetExhausted> {
+        let (result, cost) = expression.count(variables);
+        self.budget = self.budget.checked_sub(cost).ok_or(BudgetExhausted)?;
+        Ok(result)
     }
 
-    /// What `messageExpression` says; nothing when it is none, or fails.
+    /// Evaluates `messageExpression`. Returns `None` if it is unset or fails.
     ///
-    /// Errors: it costs too much.
-    fn message(&mut self, text: &str, seen: &Seen) -> Result<Option<String>, String> {
-        let known = if text.is_empty() { None } else { self.read(text).ok() };
-        let Some(known) = known.filter(|own| !own.is_lacking) else { return Ok(None) };
-        match self.evaluate(&known.expression, seen) {
-            Err(Spent) => Err("messageExpression evaluation failed due to running out of cost \
+    /// Errors: a cost limit is exceeded.
+    fn evaluate_message(
+        &mut self,
+        text: &str,
+        variables: &RuleVariables,
+    ) -> Result<Option<String>, String> {
+        let compiled = if text.is_empty() { None } else { self.compile(text).ok() };
+        let Some(compiled) = compiled.filter(|rule| !rule.is_unsimulated) else { return Ok(None) };
+        match self.evaluate(&compiled.expression, variables) {
+            Err(BudgetExhausted) => {
+                Err("messageExpression evaluation failed due to running out of cost \
                                budget, no further validation rules will be run"
-                .to_owned()),
-            Ok(Err(why)) if why == EXCEEDED => Err(format!(
+                    .to_owned())
+            }
+            Ok(Err(error)) if error == EXCEEDED => Err(format!(
                 "no further validation rules will be run due to call cost exceeds limit for messageExpression: {text:?}"
             )),
-            Ok(found) => {
-                let found =
-                    found.ok().and_then(|own| own.as_text().map(|own| own.trim().to_owned()));
-                let fits = |own: &String| {
-                    !own.is_empty() && !own.contains('\n') && own.len() <= MESSAGE_MAX
+            Ok(result) => {
+                let result = result
+                    .ok()
+                    .and_then(|value| value.as_text().map(|text| text.trim().to_owned()));
+                let is_valid = |text: &String| {
+                    !text.is_empty() && !text.contains('\n') && text.len() <= MESSAGE_MAX
                 };
-                Ok(found.filter(fits))
+                Ok(result.filter(is_valid))
             }
         }
     }
 
-    /// A rule that says nothing of the object: upstream shows the type in place of the value.
-    fn refuse(&mut self, path: &str, kind: &str, why: &str) {
-        self.errors.push(FieldError::invalid_text(shown(path), kind, why));
+    /// Reports a rule that could not be evaluated. Like upstream, shows the type instead of the value.
+    fn push_rule_error(&mut self, path: &str, kind: &str, error: &str) {
+        self.errors.push(FieldError::invalid_text(display_path(path), kind, error));
     }
 }
 
-/// The error with the reason that a rule gives; objects and lists are not shown.
-fn refusal(path: &str, value: &Json, said: &str, reason: &str) -> FieldError {
-    let path = shown(path);
-    let value = if value.is_object() || value.is_array() { String::new() } else { quoted(value) };
+/// Builds the error for a rule's `reason`. Object and list values are omitted.
+fn violation_error(path: &str, value: &Json, detail: &str, reason: &str) -> FieldError {
+    let path = display_path(path);
+    let value =
+        if value.is_object() || value.is_array() { String::new() } else { display_value(value) };
     match reason {
-        "FieldValueForbidden" => FieldError::forbidden(path, said),
-        "FieldValueRequired" => FieldError::required(path, said),
+        "FieldValueForbidden" => FieldError::forbidden(path, detail),
+        "FieldValueRequired" => FieldError::required(path, detail),
         "FieldValueDuplicate" => FieldError {
             path: path.to_owned(),
             kind: ErrorType::Duplicate,
             value,
             detail: String::new(),
         },
-        _ => FieldError::invalid(path, value, said),
+        _ => FieldError::invalid(path, value, detail),
     }
 }
 
-/// The place that a rule blames: `.spec.replicas`, `.labels['a.b']`.
-fn placed(path: &str, blamed: &str, schema: &Json) -> String {
-    let (mut at, mut rest, mut schema) = (path.to_owned(), blamed.trim(), Some(schema));
+/// Appends a rule's `fieldPath`, such as `.spec.replicas` or `.labels['a.b']`, to `path`.
+fn resolve_field_path(path: &str, field_path: &str, schema: &Json) -> String {
+    let (mut at, mut rest, mut schema) = (path.to_owned(), field_path.trim(), Some(schema));
     while !rest.is_empty() {
         let (name, next) = if let Some(inner) = rest.strip_prefix("['") {
             inner.split_once("']").unwrap_or((inner, ""))
@@ -305,10 +343,10 @@ fn placed(path: &str, blamed: &str, schema: &Json) -> String {
             let inner = rest.strip_prefix('.').unwrap_or(rest);
             inner.split_at(inner.find(['.', '[']).unwrap_or(inner.len()))
         };
-        let known = schema.and_then(|own| field(own, name));
-        let is_listed = known.is_some() || schema.and_then(others).is_none();
-        at = if is_listed { child(&at, name) } else { format!("{at}[{name}]") };
-        schema = known.or_else(|| schema.and_then(others));
+        let property = schema.and_then(|schema| property_schema(schema, name));
+        let is_listed = property.is_some() || schema.and_then(additional_properties).is_none();
+        at = if is_listed { child_path(&at, name) } else { format!("{at}[{name}]") };
+        schema = property.or_else(|| schema.and_then(additional_properties));
         rest = if next.len() < rest.len() { next } else { "" };
     }
     at

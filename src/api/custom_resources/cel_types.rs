@@ -9,87 +9,100 @@ use std::sync::Arc;
 
 use serde_json::Value as Json;
 
-use crate::api::cel::{CelType, Expression, Fields, RESERVED};
+use crate::api::cel::{CelType, Expression, FieldTypes, RESERVED};
 
-use super::COMMON;
-use super::cel_values::escaped;
-use super::normalization::{field, others, says};
-use super::structural_schema_check::kind;
+use super::META_FIELDS;
+use super::cel_values::escape_field_name;
+use super::normalization::{additional_properties, is_true, property_schema};
+use super::structural_schema_check::declared_type;
 
-/// The type of a value that rules see.
-pub(super) type Typed<'a> = CelType<Part<'a>>;
+/// The CEL type derived from a schema.
+pub(super) type SchemaType<'a> = CelType<ObjectSchema<'a>>;
 
-/// An object, or a part of one, whose fields are known.
+/// An object type whose fields are known.
 #[derive(Clone, Copy, Debug)]
-pub(super) enum Part<'a> {
-    /// One with a schema.
-    Own(&'a Json),
-    /// A whole object with its schema: it has a kind and a name, whatever that says.
-    Whole(&'a Json),
-    /// The metadata of a whole object, of which rules see the name alone.
+pub(super) enum ObjectSchema<'a> {
+    /// A nested object.
+    Nested(&'a Json),
+    /// A root or embedded resource, which has a kind and a name regardless of its schema.
+    Resource(&'a Json),
+    /// A resource's metadata, of which only `name` and `generateName` are accessible.
     Metadata,
 }
 
-impl PartialEq for Part<'_> {
-    /// Each place of a schema is a type of its own, even where two places say the same.
+impl PartialEq for ObjectSchema<'_> {
+    /// Each schema node is a distinct type, even if two nodes are identical.
     fn eq(&self, other: &Self) -> bool {
         match (self, other) {
-            (Part::Own(a), Part::Own(b)) | (Part::Whole(a), Part::Whole(b)) => std::ptr::eq(*a, *b),
-            (Part::Metadata, Part::Metadata) => true,
+            (ObjectSchema::Nested(a), ObjectSchema::Nested(b))
+            | (ObjectSchema::Resource(a), ObjectSchema::Resource(b)) => std::ptr::eq(*a, *b),
+            (ObjectSchema::Metadata, ObjectSchema::Metadata) => true,
             _ => false,
         }
     }
 }
 
-impl<'a> Fields for Part<'a> {
-    fn field(self, name: &str) -> Option<Typed<'a>> {
+impl<'a> FieldTypes for ObjectSchema<'a> {
+    fn field(self, name: &str) -> Option<SchemaType<'a>> {
         let text = CelType::Plain("string");
         let schema = match self {
-            Part::Metadata => return ["generateName", "name"].contains(&name).then_some(text),
-            Part::Whole(schema) if COMMON.contains(&name) && !tells_common(schema) => {
-                let is_metadata = name == "metadata";
-                return Some(if is_metadata { CelType::Object(Part::Metadata) } else { text });
+            ObjectSchema::Metadata => {
+                return ["generateName", "name"].contains(&name).then_some(text);
             }
-            Part::Own(schema) | Part::Whole(schema) => schema,
+            ObjectSchema::Resource(schema)
+                if META_FIELDS.contains(&name) && !declares_type_and_object_meta(schema) =>
+            {
+                let is_metadata = name == "metadata";
+                return Some(if is_metadata {
+                    CelType::Object(ObjectSchema::Metadata)
+                } else {
+                    text
+                });
+            }
+            ObjectSchema::Nested(schema) | ObjectSchema::Resource(schema) => schema,
         };
-        let is_plain = escaped(name) == name || RESERVED.contains(&name);
-        let own = field(schema, name).filter(|_| is_plain);
-        let others = || {
-            let mut all = schema.get("properties")?.as_object()?.iter();
-            all.find(|(own, _)| escaped(own) == name).map(|(_, own)| own)
+        let is_unescaped = escape_field_name(name) == name || RESERVED.contains(&name);
+        let direct = property_schema(schema, name).filter(|_| is_unescaped);
+        let by_escaped_name = || {
+            let mut properties = schema.get("properties")?.as_object()?.iter();
+            properties.find(|(key, _)| escape_field_name(key) == name).map(|(_, schema)| schema)
         };
-        inner(own.or_else(others)?)
+        child_type(direct.or_else(by_escaped_name)?)
     }
 }
 
 /// Whether a schema declares `kind`, `apiVersion` and the names in `metadata` itself.
-fn tells_common(schema: &Json) -> bool {
-    let is = |path: &str, wanted: &str| schema.pointer(path).is_some_and(|own| kind(own) == wanted);
-    is("/properties/kind", "string")
-        && is("/properties/apiVersion", "string")
-        && is("/properties/metadata", "object")
-        && is("/properties/metadata/properties/name", "string")
-        && is("/properties/metadata/properties/generateName", "string")
+fn declares_type_and_object_meta(schema: &Json) -> bool {
+    let has_type = |path: &str, expected: &str| {
+        schema.pointer(path).is_some_and(|schema| declared_type(schema) == expected)
+    };
+    has_type("/properties/kind", "string")
+        && has_type("/properties/apiVersion", "string")
+        && has_type("/properties/metadata", "object")
+        && has_type("/properties/metadata/properties/name", "string")
+        && has_type("/properties/metadata/properties/generateName", "string")
 }
 
-fn inner(schema: &Json) -> Option<Typed<'_>> {
-    of(schema, says(schema, "x-kubernetes-embedded-resource"))
+fn child_type(schema: &Json) -> Option<SchemaType<'_>> {
+    schema_type(schema, is_true(schema, "x-kubernetes-embedded-resource"))
 }
 
-/// The type of a value; none when rules do not see it, since nobody knows what it is.
-pub(super) fn of(schema: &Json, is_whole: bool) -> Option<Typed<'_>> {
-    if says(schema, "x-kubernetes-int-or-string") {
+/// Returns the CEL type of a schema, or `None` if it is untyped and so inaccessible to rules.
+pub(super) fn schema_type(schema: &Json, is_resource: bool) -> Option<SchemaType<'_>> {
+    if is_true(schema, "x-kubernetes-int-or-string") {
         return Some(CelType::Dyn);
     }
-    Some(match kind(schema) {
-        "array" => inner(schema.get("items")?)?.listed(),
+    Some(match declared_type(schema) {
+        "array" => child_type(schema.get("items")?)?.listed(),
         "boolean" => CelType::Plain("bool"),
         "integer" => CelType::Plain("int"),
         "number" => CelType::Plain("double"),
-        "object" => match others(schema) {
-            Some(own) => CelType::Map(Arc::new(CelType::Plain("string")), Arc::new(inner(own)?)),
-            None if is_whole => CelType::Object(Part::Whole(schema)),
-            None => CelType::Object(Part::Own(schema)),
+        "object" => match additional_properties(schema) {
+            Some(schema) => {
+                CelType::Map(Arc::new(CelType::Plain("string")), Arc::new(child_type(schema)?))
+            }
+            None if is_resource => CelType::Object(ObjectSchema::Resource(schema)),
+            None => CelType::Object(ObjectSchema::Nested(schema)),
         },
         "string" => CelType::Plain(match schema.get("format").and_then(Json::as_str) {
             Some("byte") => "bytes",
@@ -101,17 +114,16 @@ pub(super) fn of(schema: &Json, is_whole: bool) -> Option<Typed<'_>> {
     })
 }
 
-/// The type that an expression gives when `self` has the type `own`. `may_lack`: `oldSelf` is optional, as
-/// `optionalOldSelf` says.
+/// Returns an expression's type when `self` has type `ty`. `optional_old` is `optionalOldSelf`.
 ///
-/// Errors: what does not fit together, in CEL's words.
-pub(super) fn result(
+/// Errors: CEL's message for the type error.
+pub(super) fn result_type(
     expression: &Expression,
-    (own, may_lack): (&Typed<'_>, bool),
+    (ty, optional_old): (&SchemaType<'_>, bool),
 ) -> Result<String, String> {
-    let old = if may_lack { own.clone().optional() } else { own.clone() };
-    let found = expression.typed(&[("self", own.clone()), ("oldSelf", old)])?;
-    Ok(found.to_string())
+    let old = if optional_old { ty.clone().optional() } else { ty.clone() };
+    let actual = expression.typed(&[("self", ty.clone()), ("oldSelf", old)])?;
+    Ok(actual.to_string())
 }
 
 #[cfg(test)]
@@ -119,12 +131,17 @@ mod tests {
     use super::*;
     use serde_json::json;
 
-    fn said(schema: &Json, is_whole: bool, may_lack: bool, text: &str) -> Result<String, String> {
-        let own = of(schema, is_whole).expect("a type");
-        result(&Expression::read(text).expect(text), (&own, may_lack))
+    fn type_check(
+        schema: &Json,
+        is_resource: bool,
+        optional_old: bool,
+        text: &str,
+    ) -> Result<String, String> {
+        let ty = schema_type(schema, is_resource).expect("a type");
+        result_type(&Expression::read(text).expect(text), (&ty, optional_old))
     }
 
-    fn shop() -> Json {
+    fn shop_schema() -> Json {
         let part = json!({"type": "object", "properties": {"name": {"type": "string"}}});
         json!({"type": "object", "properties": {
             "replicas": {"type": "integer"}, "store-name": {"type": "string"}, "if": {"type": "string"},
@@ -138,8 +155,8 @@ mod tests {
     }
 
     #[test]
-    fn a_rule_that_fits_its_schema_is_a_truth() {
-        for good in [
+    fn well_typed_rules_have_type_bool() {
+        for rule in [
             "self.replicas > 1 && self.store__dash__name == self.__if__ && self.if != ''",
             "has(self.parts) && self.parts.all(p, p.name != '' && self.parts.exists(o, o.name == p.name))",
             "self.?replicas.orValue(0) == 0 && self.labels.anything == 'a' && 'b' in self.labels",
@@ -156,13 +173,17 @@ mod tests {
             "quantity('1Gi').isGreaterThan(quantity('1Mi')) && cidr('10.0.0.0/8').containsIP('10.0.0.1')",
             "url('https://a/b').getQuery().exists(k, k == 'a') || self.parts.filter(p, has(p.name)).size() == 1",
         ] {
-            assert_eq!(said(&shop(), false, false, good), Ok("bool".to_owned()), "{good}");
+            assert_eq!(
+                type_check(&shop_schema(), false, false, rule),
+                Ok("bool".to_owned()),
+                "{rule}"
+            );
         }
     }
 
     #[test]
-    fn types_that_do_not_fit_are_a_mistake() {
-        for (bad, why) in [
+    fn ill_typed_rules_are_rejected() {
+        for (rule, error) in [
             ("self.replcas > 1", "undefined field 'replcas'"),
             ("has(self.replcas)", "undefined field 'replcas'"),
             ("self.?replcas.hasValue()", "undefined field 'replcas'"),
@@ -188,28 +209,28 @@ mod tests {
             ),
         ] {
             let overload =
-                if why.starts_with('\'') { "found no matching overload for " } else { "" };
-            let found = said(&shop(), false, false, bad);
-            assert_eq!(found, Err(format!("{overload}{why}")), "{bad}");
+                if error.starts_with('\'') { "found no matching overload for " } else { "" };
+            let actual = type_check(&shop_schema(), false, false, rule);
+            assert_eq!(actual, Err(format!("{overload}{error}")), "{rule}");
         }
-        // What can be anything is no truth.
-        assert_eq!(said(&shop(), false, false, "self.port"), Ok("dyn".to_owned()));
+        // An int-or-string field has type `dyn`, not `bool`.
+        assert_eq!(type_check(&shop_schema(), false, false, "self.port"), Ok("dyn".to_owned()));
     }
 
     #[test]
-    fn a_whole_object_has_a_name_and_a_past_may_be_missing() {
-        let schema = shop();
+    fn resource_metadata_and_optional_old_self_are_typed() {
+        let schema = shop_schema();
         let named = "self.metadata.name == 'a' && self.kind != ''";
-        assert_eq!(said(&schema, true, false, named), Ok("bool".to_owned()));
-        let found = said(&schema, true, false, "has(self.metadata.labels)");
-        assert_eq!(found, Err("undefined field 'labels'".to_owned()));
-        for (text, is_good) in [
+        assert_eq!(type_check(&schema, true, false, named), Ok("bool".to_owned()));
+        let actual = type_check(&schema, true, false, "has(self.metadata.labels)");
+        assert_eq!(actual, Err("undefined field 'labels'".to_owned()));
+        for (text, is_valid) in [
             ("oldSelf.hasValue() ? self.replicas >= oldSelf.value().replicas : true", true),
             ("self.replicas >= oldSelf.replicas.orValue(1)", true),
             ("self.replicas >= oldSelf.replicas", false),
             ("self.replicas >= oldSelf.replicas.orValue('a')", false),
         ] {
-            assert_eq!(said(&schema, false, true, text).is_ok(), is_good, "{text}");
+            assert_eq!(type_check(&schema, false, true, text).is_ok(), is_valid, "{text}");
         }
     }
 }

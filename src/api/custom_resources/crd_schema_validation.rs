@@ -1,7 +1,7 @@
 //! Validates the schemas and rules of a CRD itself, before any object exists.
 //!
-//! Simplified: defaults are not held against rules. Of a wrong rule only its text and its first mistake are
-//! shown, without the line.
+//! Simplified: defaults are not validated against rules. For an invalid rule, only its text and first error
+//! are shown, without a line number.
 //! Source: kubernetes/apiextensions-apiserver:pkg/apis/apiextensions/validation/validation.go
 //! `ValidateCustomResourceDefinitionOpenAPISchema`, pkg/apiserver/schema/defaulting/validation.go.
 
@@ -10,20 +10,19 @@ use serde_json::Value as Json;
 use crate::api::cel::Expression;
 use crate::api::validation::FieldError;
 
-use super::cel_cost_budget::{self, Count};
-use super::crd_validation::spread;
-use super::structural_schema_check::{fields as properties, has};
+use super::cel_cost_budget::{self, Cardinality};
+use super::crd_validation::per_version_field;
+use super::structural_schema_check::{declared_properties as properties, has_keyword};
 use super::{
-    COMMON, cel_types, normalization, object_validation, schema_keyword_validation,
+    META_FIELDS, cel_types, normalization, object_validation, schema_keyword_validation,
     structural_schema_check,
 };
 
-/// What rules can name.
-const NAMES: [&str; 2] = ["self", "oldSelf"];
+const RULE_VARIABLES: [&str; 2] = ["self", "oldSelf"];
 
-/// Words that the schema of a whole object cannot have when its status is a subresource: they would not
-/// hold for the status alone.
-const NOT_WITH_STATUS: [&str; 14] = [
+/// Keywords that are forbidden at the schema root if the status subresource is enabled, because they would
+/// not apply to the status alone.
+const FORBIDDEN_WITH_STATUS: [&str; 14] = [
     "additionalProperties",
     "allOf",
     "anyOf",
@@ -39,54 +38,59 @@ const NOT_WITH_STATUS: [&str; 14] = [
     "x-kubernetes-list-type",
     "x-kubernetes-map-type",
 ];
-/// What the API server says then; it names the fields of its own Go type.
-const WITH_STATUS: &str = "only [Description Type Format Title Maximum ExclusiveMaximum Minimum ExclusiveMinimum MaxLength MinLength Pattern MaxItems MinItems UniqueItems MultipleOf Required Items Properties ExternalDocs Example XPreserveUnknownFields XValidations] fields are allowed at the root of the schema if the status subresource is enabled";
+/// The API server's message, which lists the fields of its Go type.
+const STATUS_ROOT_ERROR: &str = "only [Description Type Format Title Maximum ExclusiveMaximum Minimum ExclusiveMinimum MaxLength MinLength Pattern MaxItems MinItems UniqueItems MultipleOf Required Items Properties ExternalDocs Example XPreserveUnknownFields XValidations] fields are allowed at the root of the schema if the status subresource is enabled";
 
 /// Checks the schemas of all versions, with the rules in them.
 pub(super) fn check_schemas(versions: &[Json], errors: &mut Vec<FieldError>) {
-    let has_status =
-        |own: &Json| own.pointer("/subresources/status").is_some_and(|it| !it.is_null());
-    for (path, own) in spread(versions, "schema", "validation") {
-        let Some(schema) = own.get("openAPIV3Schema") else { continue };
+    let has_status = |version: &Json| {
+        version.pointer("/subresources/status").is_some_and(|value| !value.is_null())
+    };
+    for (path, validation) in per_version_field(versions, "schema", "validation") {
+        let Some(schema) = validation.get("openAPIV3Schema") else { continue };
         let is_shared = path == "spec.validation";
-        let is_its = |version: &&Json| {
-            is_shared || version.get("schema").is_some_and(|it| std::ptr::eq(it, own))
+        let uses_schema = |version: &&Json| {
+            is_shared || version.get("schema").is_some_and(|value| std::ptr::eq(value, validation))
         };
         let path = format!("{path}.openAPIV3Schema");
-        if versions.iter().filter(is_its).any(has_status)
-            && NOT_WITH_STATUS.iter().any(|word| has(schema, word))
+        if versions.iter().filter(uses_schema).any(has_status)
+            && FORBIDDEN_WITH_STATUS.iter().any(|keyword| has_keyword(schema, keyword))
         {
-            errors.push(FieldError::invalid(&*path, "", WITH_STATUS));
+            errors.push(FieldError::invalid(&*path, "", STATUS_ROOT_ERROR));
         }
-        if normalization::says(schema, "nullable") {
-            let why = "nullable cannot be true at the root";
-            errors.push(FieldError::forbidden(format!("{path}.nullable"), why));
+        if normalization::is_true(schema, "nullable") {
+            let detail = "nullable cannot be true at the root";
+            errors.push(FieldError::forbidden(format!("{path}.nullable"), detail));
         }
-        check(schema, &path, errors);
+        validate_schema(schema, &path, errors);
     }
 }
 
-/// Rules are looked at when nothing else is wrong: they build on the types.
-fn check(schema: &Json, path: &str, errors: &mut Vec<FieldError>) {
+/// Rules depend on the types, so they are validated only if the schema has no other errors.
+fn validate_schema(schema: &Json, path: &str, errors: &mut Vec<FieldError>) {
     let mut found = structural_schema_check::check(schema, path);
     if found.is_empty() {
-        defaults(schema, true, path, &mut found);
+        validate_defaults(schema, true, path, &mut found);
     }
     schema_keyword_validation::check(schema, path, &mut found);
     if found.is_empty() {
-        search(schema, Place { path, is_root: true, lost: None, count: Count::ONE }, &mut found);
+        validate_nested_rules(
+            schema,
+            SchemaPosition { path, is_root: true, uncorrelatable: None, count: Cardinality::ONE },
+            &mut found,
+        );
     }
     errors.append(&mut found);
 }
 
-/// Defaults must be what their schema asks for.
-fn defaults(schema: &Json, is_root: bool, path: &str, errors: &mut Vec<FieldError>) {
-    if let Some(own) = schema.get("default").filter(|own| !own.is_null()) {
+/// Validates each default against its schema.
+fn validate_defaults(schema: &Json, is_root: bool, path: &str, errors: &mut Vec<FieldError>) {
+    if let Some(value) = schema.get("default").filter(|value| !value.is_null()) {
         let path = format!("{path}.default");
-        if normalization::has_unknown(own, schema) {
-            errors.push(FieldError::invalid_json(&*path, own, "must not have unknown fields"));
+        if normalization::has_unknown_fields(value, schema) {
+            errors.push(FieldError::invalid_json(&*path, value, "must not have unknown fields"));
         }
-        for mut error in object_validation::check(schema, own, None).errors {
+        for mut error in object_validation::validate_object(schema, value, None).errors {
             error.path = match error.path.as_str() {
                 "<nil>" | "" => path.clone(),
                 inner => format!("{path}.{inner}"),
@@ -94,118 +98,124 @@ fn defaults(schema: &Json, is_root: bool, path: &str, errors: &mut Vec<FieldErro
             errors.push(error);
         }
     }
-    for (name, own) in properties(schema) {
-        // What every object has is known without a schema.
-        if !is_root || !COMMON.contains(&name.as_str()) {
-            defaults(own, false, &format!("{path}.properties[{name}]"), errors);
+    for (name, child) in properties(schema) {
+        // `apiVersion`, `kind` and `metadata` need no schema.
+        if !is_root || !META_FIELDS.contains(&name.as_str()) {
+            validate_defaults(child, false, &format!("{path}.properties[{name}]"), errors);
         }
     }
-    if let Some(own) = schema.get("items") {
-        defaults(own, false, &format!("{path}.items"), errors);
+    if let Some(child) = schema.get("items") {
+        validate_defaults(child, false, &format!("{path}.items"), errors);
     }
 }
 
-/// Where a schema stands.
 #[derive(Clone, Copy)]
-struct Place<'a> {
+struct SchemaPosition<'a> {
     path: &'a str,
     is_root: bool,
-    /// The path of a list around it whose items have no keys: nobody can tell which of them is which in the
-    /// old object, so its rules cannot use `oldSelf`.
-    lost: Option<&'a str>,
-    /// How many values of it an object can have.
-    count: Count,
+    /// The path of an enclosing list without map keys. Its items cannot be matched with those of the old
+    /// object, so rules cannot use `oldSelf`.
+    uncorrelatable: Option<&'a str>,
+    /// The maximum number of occurrences in an object.
+    count: Cardinality,
 }
 
-fn search(schema: &Json, place: Place<'_>, errors: &mut Vec<FieldError>) {
-    let Place { path, lost, count, .. } = place;
-    for (name, own) in properties(schema) {
+fn validate_nested_rules(
+    schema: &Json,
+    position: SchemaPosition<'_>,
+    errors: &mut Vec<FieldError>,
+) {
+    let SchemaPosition { path, uncorrelatable, count, .. } = position;
+    for (name, child) in properties(schema) {
         let path = format!("{path}.properties[{name}]");
-        search(own, Place { path: &path, is_root: false, lost, count }, errors);
+        validate_nested_rules(
+            child,
+            SchemaPosition { path: &path, is_root: false, uncorrelatable, count },
+            errors,
+        );
     }
-    let is_map = schema.get("x-kubernetes-list-type").is_some_and(|own| own == "map");
-    let items = lost.or_else(|| (!is_map).then_some(path));
-    for (word, lost) in [("additionalProperties", lost), ("items", items)] {
-        let path = format!("{path}.{word}");
-        let count = count.each(schema, word);
-        let place = Place { path: &path, is_root: false, lost, count };
-        schema.get(word).iter().for_each(|own| search(own, place, errors));
+    let is_map = schema.get("x-kubernetes-list-type").is_some_and(|value| value == "map");
+    let items = uncorrelatable.or_else(|| (!is_map).then_some(path));
+    for (keyword, uncorrelatable) in [("additionalProperties", uncorrelatable), ("items", items)] {
+        let path = format!("{path}.{keyword}");
+        let count = count.for_elements(schema, keyword);
+        let position = SchemaPosition { path: &path, is_root: false, uncorrelatable, count };
+        schema.get(keyword).iter().for_each(|child| validate_nested_rules(child, position, errors));
     }
     let rules = schema.get("x-kubernetes-validations").and_then(Json::as_array);
-    let Some(rules) = rules.filter(|own| !own.is_empty()) else { return };
+    let Some(rules) = rules.filter(|rules| !rules.is_empty()) else { return };
     let path = format!("{path}.x-kubernetes-validations");
-    let is_whole = place.is_root || normalization::says(schema, "x-kubernetes-embedded-resource");
-    let Some(own) = cel_types::of(schema, is_whole) else {
-        let why = "internal error: failed to construct type information for x-kubernetes-validations rules: unable to convert structural schema to CEL declarations";
-        return errors.push(FieldError::invalid(path, "", why));
+    let is_resource =
+        position.is_root || normalization::is_true(schema, "x-kubernetes-embedded-resource");
+    let Some(ty) = cel_types::schema_type(schema, is_resource) else {
+        let detail = "internal error: failed to construct type information for x-kubernetes-validations rules: unable to convert structural schema to CEL declarations";
+        return errors.push(FieldError::invalid(path, "", detail));
     };
-    for (number, rule) in rules.iter().enumerate() {
-        let is_dear = |rule: &Expression| cel_cost_budget::exceeded(rule, schema, count);
-        check_rule(rule, (&own, &is_dear), (&format!("{path}[{number}]"), lost), errors);
+    for (index, rule) in rules.iter().enumerate() {
+        let cost_error = |rule: &Expression| cel_cost_budget::cost_limit_error(rule, schema, count);
+        check_rule(rule, (&ty, &cost_error), (&format!("{path}[{index}]"), uncorrelatable), errors);
     }
 }
 
-/// Says why a rule costs too much, if it does.
-type Dear<'a> = dyn Fn(&Expression) -> Option<String> + 'a;
+/// Returns an error message if a rule exceeds the cost limit.
+type CostCheck<'a> = dyn Fn(&Expression) -> Option<String> + 'a;
 
 fn check_rule(
     rule: &Json,
-    (own, is_dear): (&cel_types::Typed<'_>, &Dear<'_>),
-    (path, lost): (&str, Option<&str>),
+    (ty, cost_error): (&cel_types::SchemaType<'_>, &CostCheck<'_>),
+    (path, uncorrelatable): (&str, Option<&str>),
     errors: &mut Vec<FieldError>,
 ) {
     let text = |field: &str| rule.get(field).and_then(Json::as_str).unwrap_or_default();
-    let refusal = |field: &str, why: &str| {
-        FieldError::invalid_text(format!("{path}.{field}"), text(field), why)
+    let invalid = |field: &str, detail: &str| {
+        FieldError::invalid_text(format!("{path}.{field}"), text(field), detail)
     };
-    let about = (own, normalization::says(rule, "optionalOldSelf"));
-    let expression = match read(text("rule"), about, "bool") {
+    let types = (ty, normalization::is_true(rule, "optionalOldSelf"));
+    let expression = match compile_rule(text("rule"), types, "bool") {
         Ok(expression) => expression,
-        Err(why) => return errors.push(refusal("rule", &why)),
+        Err(detail) => return errors.push(invalid("rule", &detail)),
     };
-    if let Some(why) = is_dear(&expression) {
-        errors.push(FieldError::forbidden(format!("{path}.rule"), &why));
+    if let Some(detail) = cost_error(&expression) {
+        errors.push(FieldError::forbidden(format!("{path}.rule"), &detail));
     }
     if !text("messageExpression").is_empty()
-        && let Err(why) = read(text("messageExpression"), about, "string")
+        && let Err(detail) = compile_rule(text("messageExpression"), types, "string")
     {
-        errors.push(refusal("messageExpression", &why));
+        errors.push(invalid("messageExpression", &detail));
     }
     if expression.undeclared(&["self"]).is_none() {
-        if let Some(own) = rule.get("optionalOldSelf").filter(|own| !own.is_null()) {
-            let why = "may not be set if oldSelf is not used in rule";
+        if let Some(value) = rule.get("optionalOldSelf").filter(|value| !value.is_null()) {
+            let detail = "may not be set if oldSelf is not used in rule";
             let path = format!("{path}.optionalOldSelf");
-            errors.push(FieldError::invalid(path, own.to_string(), why));
+            errors.push(FieldError::invalid(path, value.to_string(), detail));
         }
-    } else if let Some(lost) = lost {
-        let why = format!(
-            "oldSelf cannot be used on the uncorrelatable portion of the schema within {lost}"
+    } else if let Some(uncorrelatable) = uncorrelatable {
+        let detail = format!(
+            "oldSelf cannot be used on the uncorrelatable portion of the schema within {uncorrelatable}"
         );
-        errors.push(refusal("rule", &why));
+        errors.push(invalid("rule", &detail));
     }
 }
 
-/// Reads an expression about a value of a type; `result` is what it has to come to.
-///
-/// Errors: why it is refused.
-fn read(
+/// Parses and type-checks an expression whose result must have the type `expected`.
+fn compile_rule(
     text: &str,
-    about: (&cel_types::Typed<'_>, bool),
-    result: &'static str,
+    types: (&cel_types::SchemaType<'_>, bool),
+    expected: &'static str,
 ) -> Result<Expression, String> {
-    // Of a message its errors say that they are about it.
-    let failed = |why: String| {
-        let what = if result == "bool" { "" } else { "messageExpression " };
-        format!("{what}compilation failed: {why}")
+    // Errors in a `messageExpression` are prefixed with the field name.
+    let failed = |detail: String| {
+        let prefix = if expected == "bool" { "" } else { "messageExpression " };
+        format!("{prefix}compilation failed: {detail}")
     };
     let expression = Expression::read(text).map_err(failed)?;
-    if let Some(name) = expression.undeclared(&NAMES) {
+    if let Some(name) = expression.undeclared(&RULE_VARIABLES) {
         return Err(failed(format!("undeclared reference to '{name}' (in container '')")));
     }
-    match cel_types::result(&expression, about) {
-        Err(why) => Err(failed(why)),
-        Ok(found) if found == result => Ok(expression),
-        Ok(_) if result == "bool" => Err("cel expression must evaluate to a bool".to_owned()),
+    match cel_types::result_type(&expression, types) {
+        Err(detail) => Err(failed(detail)),
+        Ok(found) if found == expected => Ok(expression),
+        Ok(_) if expected == "bool" => Err("cel expression must evaluate to a bool".to_owned()),
         Ok(_) => Err("messageExpression must evaluate to a string".to_owned()),
     }
 }
@@ -213,51 +223,51 @@ fn read(
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::api::custom_resources::tests::said_of_field;
+    use crate::api::custom_resources::tests::field_errors;
     use serde_json::json;
 
-    fn said(field: &Json) -> Vec<String> {
-        said_of_field(check, field)
+    fn errors_for(field: &Json) -> Vec<String> {
+        field_errors(validate_schema, field)
     }
 
     #[test]
-    fn a_default_fits_its_schema() {
-        assert_eq!(said(&json!({"type": "integer", "default": 3})), [""; 0]);
-        let found = said(&json!({"type": "integer", "default": "3"}));
-        assert!(found[0].starts_with("s.properties[a].default: Invalid value"), "{found:?}");
+    fn default_must_match_its_schema() {
+        assert_eq!(errors_for(&json!({"type": "integer", "default": 3})), [""; 0]);
+        let errors = errors_for(&json!({"type": "integer", "default": "3"}));
+        assert!(errors[0].starts_with("s.properties[a].default: Invalid value"), "{errors:?}");
         let part = json!({"type": "object", "properties": {"b": {"type": "integer"}},
             "default": {"c": 1}});
-        assert!(said(&part)[0].ends_with("must not have unknown fields"));
+        assert!(errors_for(&part)[0].ends_with("must not have unknown fields"));
     }
 
     #[test]
-    fn the_items_of_a_map_have_their_keys() {
+    fn list_map_keys_must_be_required_or_defaulted() {
         let list = |required: Json| {
             json!({"type": "array", "x-kubernetes-list-type": "map",
                 "x-kubernetes-list-map-keys": ["name"],
                 "items": {"type": "object", "required": required,
                     "properties": {"name": {"type": "string"}}}})
         };
-        assert_eq!(said(&list(json!(["name"]))), [""; 0]);
-        let found = said(&list(json!([])));
-        assert!(found[0].starts_with("s.properties[a].items.properties[name].default: Required"));
+        assert_eq!(errors_for(&list(json!(["name"]))), [""; 0]);
+        let errors = errors_for(&list(json!([])));
+        assert!(errors[0].starts_with("s.properties[a].items.properties[name].default: Required"));
     }
 
     #[test]
-    fn a_rule_that_may_cost_too_much_is_refused() {
-        let list = |most: usize| {
-            json!({"type": "array", "maxItems": most, "items": {"type": "array", "maxItems": 10,
+    fn rejects_rule_over_the_estimated_cost_limit() {
+        let list = |max: usize| {
+            json!({"type": "array", "maxItems": max, "items": {"type": "array", "maxItems": 10,
                 "items": {"type": "string", "x-kubernetes-validations": [
                     {"rule": "self.contains('a')"}]}}})
         };
-        let found = said(&list(1_000_000));
-        let why = "s.properties[a].items.items.x-kubernetes-validations[0].rule: Forbidden: estimated rule cost exceeds budget by factor of more than 100x (try simplifying";
-        assert!(found.len() == 1 && found[0].starts_with(why), "{found:?}");
-        assert_eq!(said(&list(1)), [""; 0]);
+        let errors = errors_for(&list(1_000_000));
+        let detail = "s.properties[a].items.items.x-kubernetes-validations[0].rule: Forbidden: estimated rule cost exceeds budget by factor of more than 100x (try simplifying";
+        assert!(errors.len() == 1 && errors[0].starts_with(detail), "{errors:?}");
+        assert_eq!(errors_for(&list(1)), [""; 0]);
     }
 
     #[test]
-    fn only_items_that_are_found_again_have_a_past() {
+    fn old_self_requires_correlatable_list_items() {
         let list = |kind: &str| {
             json!({"type": "array", "x-kubernetes-list-type": kind,
                 "x-kubernetes-list-map-keys": if kind == "map" { json!(["name"]) } else { json!([]) },
@@ -265,9 +275,9 @@ mod tests {
                     "properties": {"name": {"type": "string"}},
                     "x-kubernetes-validations": [{"rule": "self == oldSelf"}]}})
         };
-        assert_eq!(said(&list("map")), [""; 0]);
-        let found = said(&list("atomic"));
-        let why = "oldSelf cannot be used on the uncorrelatable portion of the schema within s.properties[a]";
-        assert!(found[0].ends_with(why), "{found:?}");
+        assert_eq!(errors_for(&list("map")), [""; 0]);
+        let errors = errors_for(&list("atomic"));
+        let detail = "oldSelf cannot be used on the uncorrelatable portion of the schema within s.properties[a]";
+        assert!(errors[0].ends_with(detail), "{errors:?}");
     }
 }

@@ -8,41 +8,42 @@
 
 use serde_json::Value as Json;
 
-use crate::api::Stored;
+use crate::api::Unstructured;
 use crate::api::validation::FieldError;
 
-/// Checks what an update changes. Whether the new definition is right by itself, `definition` checks.
-pub fn check(new: &Stored, old: &Stored, errors: &mut Vec<FieldError>) {
+/// Validates the changes of an update. `crd_validation` validates the new definition itself.
+pub fn check(new: &Unstructured, old: &Unstructured, errors: &mut Vec<FieldError>) {
     for field in ["scope", "names.kind", "group", "names.plural"] {
         let at = format!("/spec/{}", field.replace('.', "/"));
-        let own = new.at(&at).and_then(Json::as_str).unwrap_or_default();
-        if own != old.at(&at).and_then(Json::as_str).unwrap_or_default() {
+        let value = new.at(&at).and_then(Json::as_str).unwrap_or_default();
+        if value != old.at(&at).and_then(Json::as_str).unwrap_or_default() {
             let path = format!("spec.{field}");
-            errors.push(FieldError::invalid_text(path, own, "field is immutable"));
+            errors.push(FieldError::invalid_text(path, value, "field is immutable"));
         }
     }
-    let all =
-        |of: &Stored| of.at("/spec/versions").and_then(Json::as_array).cloned().unwrap_or_default();
+    let versions = |crd: &Unstructured| {
+        crd.at("/spec/versions").and_then(Json::as_array).cloned().unwrap_or_default()
+    };
     let stored = old.at("/status/storedVersions").and_then(Json::as_array).cloned();
-    let stored = stored.filter(|own| !own.is_empty()).unwrap_or_else(|| {
-        let last = all(old).into_iter().filter(|own| own["storage"] == true);
-        last.map(|own| own["name"].clone()).collect()
+    let stored = stored.filter(|names| !names.is_empty()).unwrap_or_else(|| {
+        let storage = versions(old).into_iter().filter(|version| version["storage"] == true);
+        storage.map(|version| version["name"].clone()).collect()
     });
-    let now = all(new);
-    for (place, own) in stored.iter().enumerate() {
-        if now.iter().any(|version| version["name"] == *own) {
+    let current = versions(new);
+    for (index, entry) in stored.iter().enumerate() {
+        if current.iter().any(|version| version["name"] == *entry) {
             continue;
         }
-        let name = own.as_str().unwrap_or_default();
-        let why = format!(
+        let name = entry.as_str().unwrap_or_default();
+        let detail = format!(
             "missing from spec.versions; {name} was previously a storage version, and must remain in \
              spec.versions until a storage migration ensures no data remains persisted in {name} and \
              removes {name} from status.storedVersions"
         );
         errors.push(FieldError::invalid_text(
-            format!("status.storedVersions[{place}]"),
+            format!("status.storedVersions[{index}]"),
             name,
-            &why,
+            &detail,
         ));
     }
 }

@@ -1,174 +1,185 @@
 //! Validates a CRD apart from its schemas: names, versions, columns and subresources.
 //!
-//! Simplified: an update is refused for mistakes that the old definition had, too; Kubernetes forgives some.
+//! Simplified: an update is also rejected for errors that the old definition already had. Kubernetes
+//! tolerates some of them.
 //! Source: kubernetes/apiextensions-apiserver:pkg/apis/apiextensions/validation/validation.go
 //! `validateCustomResourceDefinitionSpec`, pkg/apis/apiextensions/v1/{conversion,defaults}.go,
 //! pkg/apihelpers/helpers.go.
 
 use serde_json::Value as Json;
 
-use crate::api::Stored;
-use crate::api::cel::dns1035_label_faults;
-use crate::api::name_syntax::dns1123_subdomain_faults;
+use crate::api::Unstructured;
+use crate::api::cel::dns1035_label_errors;
+use crate::api::name_syntax::dns1123_subdomain_errors;
 use crate::api::validation::FieldError;
 
 use super::{conversion_validation, crd_schema_validation, printer_column_validation};
 
-/// The annotation that definitions in groups of Kubernetes itself must have.
-const APPROVED: &str = "api-approved.kubernetes.io";
+/// The annotation required on CRDs in Kubernetes' own API groups.
+const APPROVAL_ANNOTATION: &str = "api-approved.kubernetes.io";
 const ENHANCEMENT: &str = "see https://github.com/kubernetes/enhancements/pull/1111";
-/// The longest `deprecationWarning` of a version \[bytes\].
+/// The maximum length of a `deprecationWarning` in bytes.
 const WARNING_MAX: usize = 256;
 
-/// A field of all versions, with the paths that errors name. The API server keeps a field that is the same in
-/// all versions only once, in `spec`, under the name `shared`.
-pub(super) fn spread<'a>(
+/// Returns a field of each version with its error path. If it is the same in all versions, the API server
+/// stores it once, as `spec.{shared}`.
+pub(super) fn per_version_field<'a>(
     versions: &'a [Json],
     field: &str,
     shared: &str,
 ) -> Vec<(String, &'a Json)> {
-    let has_any = |own: &&Json| !own.is_null() && !own.as_array().is_some_and(Vec::is_empty);
-    let all = || versions.iter().map(|own| own.get(field).filter(has_any));
-    let first = all().next().flatten();
-    if all().all(|own| own == first) {
-        return first.map(|own| (format!("spec.{shared}"), own)).into_iter().collect();
+    let is_set = |value: &&Json| !value.is_null() && !value.as_array().is_some_and(Vec::is_empty);
+    let values = || versions.iter().map(|version| version.get(field).filter(is_set));
+    let first = values().next().flatten();
+    if values().all(|value| value == first) {
+        return first.map(|value| (format!("spec.{shared}"), value)).into_iter().collect();
     }
-    let each = all().enumerate();
-    each.filter_map(|(place, own)| Some((format!("spec.versions[{place}].{field}"), own?)))
+    let indexed = values().enumerate();
+    indexed
+        .filter_map(|(index, value)| Some((format!("spec.versions[{index}].{field}"), value?)))
         .collect()
 }
 
-pub(super) fn text<'a>(own: &'a Json, field: &str) -> &'a str {
-    own.get(field).and_then(Json::as_str).unwrap_or_default()
+pub(super) fn string_field<'a>(json: &'a Json, field: &str) -> &'a str {
+    json.get(field).and_then(Json::as_str).unwrap_or_default()
 }
 
-/// Checks a definition as it is created, or as an update leaves it.
-pub(crate) fn check(definition: &Stored, errors: &mut Vec<FieldError>) {
-    let nothing = Json::Null;
-    let spec = definition.at("/spec").unwrap_or(&nothing);
+/// Validates a CRD on create or update.
+pub(crate) fn validate_crd(definition: &Unstructured, errors: &mut Vec<FieldError>) {
+    let null = Json::Null;
+    let spec = definition.at("/spec").unwrap_or(&null);
     let versions = spec.get("versions").and_then(Json::as_array);
     let versions = versions.map(Vec::as_slice).unwrap_or_default();
-    check_group(definition, text(spec, "group"), errors);
-    match text(spec, "scope") {
+    check_group(definition, string_field(spec, "group"), errors);
+    match string_field(spec, "scope") {
         "" => errors.push(FieldError::required("spec.scope", "")),
         "Cluster" | "Namespaced" => {}
         other => {
-            let known = ["Cluster", "Namespaced"];
-            errors.push(FieldError::not_supported("spec.scope", other, &known));
+            let scopes = ["Cluster", "Namespaced"];
+            errors.push(FieldError::not_supported("spec.scope", other, &scopes));
         }
     }
     check_versions(versions, errors);
-    check_names(spec.get("names").unwrap_or(&nothing), errors);
+    check_names(spec.get("names").unwrap_or(&null), errors);
     crd_schema_validation::check_schemas(versions, errors);
     printer_column_validation::check(versions, errors);
-    if let Some(own) = spec.get("conversion").filter(|own| !own.is_null()) {
-        conversion_validation::check(own, errors);
+    if let Some(conversion) = spec.get("conversion").filter(|conversion| !conversion.is_null()) {
+        conversion_validation::validate_conversion(conversion, errors);
     }
     if spec.get("preserveUnknownFields") == Some(&Json::Bool(true)) {
-        let why = "cannot set to true, set x-kubernetes-preserve-unknown-fields to true in spec.versions[*].schema instead";
-        errors.push(FieldError::invalid("spec.preserveUnknownFields", "true", why));
+        let detail = "cannot set to true, set x-kubernetes-preserve-unknown-fields to true in spec.versions[*].schema instead";
+        errors.push(FieldError::invalid("spec.preserveUnknownFields", "true", detail));
     }
 }
 
-/// Checks the group. Those of Kubernetes itself (`k8s.io`, `kubernetes.io`) need an annotation that says
-/// where the definition was approved.
-fn check_group(definition: &Stored, group: &str, errors: &mut Vec<FieldError>) {
-    let faults = dns1123_subdomain_faults(group);
+/// Validates the group. `k8s.io` and `kubernetes.io` groups require an approval annotation.
+fn check_group(definition: &Unstructured, group: &str, errors: &mut Vec<FieldError>) {
+    let details = dns1123_subdomain_errors(group);
     if group.is_empty() {
         errors.push(FieldError::required("spec.group", ""));
-    } else if !faults.is_empty() {
-        errors.push(FieldError::invalid_text("spec.group", group, &faults.join(",")));
+    } else if !details.is_empty() {
+        errors.push(FieldError::invalid_text("spec.group", group, &details.join(",")));
     } else if !group.contains('.') {
-        let why = "should be a domain with at least one dot";
-        errors.push(FieldError::invalid_text("spec.group", group, why));
+        let detail = "should be a domain with at least one dot";
+        errors.push(FieldError::invalid_text("spec.group", group, detail));
     }
-    let is_kubernetes = ["k8s.io", "kubernetes.io"]
-        .iter()
-        .any(|own| group.strip_suffix(own).is_some_and(|own| own.is_empty() || own.ends_with('.')));
-    let word = definition.metadata.annotations.get(APPROVED).map(|own| &**own).unwrap_or_default();
-    let is_address = word.split_once("://").is_some_and(|(scheme, rest)| {
+    let is_kubernetes = ["k8s.io", "kubernetes.io"].iter().any(|domain| {
+        group.strip_suffix(domain).is_some_and(|rest| rest.is_empty() || rest.ends_with('.'))
+    });
+    let approval = definition
+        .metadata
+        .annotations
+        .get(APPROVAL_ANNOTATION)
+        .map(|value| &**value)
+        .unwrap_or_default();
+    let is_url = approval.split_once("://").is_some_and(|(scheme, rest)| {
         !scheme.is_empty() && !rest.starts_with('/') && !rest.is_empty()
     });
-    if !is_kubernetes || word.starts_with("unapproved") || is_address {
+    if !is_kubernetes || approval.starts_with("unapproved") || is_url {
         return;
     }
-    let at = format!("metadata.annotations[{APPROVED}]");
-    let why = format!("protected groups must have approval annotation {APPROVED:?}");
-    errors.push(if word.is_empty() {
-        FieldError::required(at, &format!("{why}, {ENHANCEMENT}"))
+    let at = format!("metadata.annotations[{APPROVAL_ANNOTATION}]");
+    let detail = format!("protected groups must have approval annotation {APPROVAL_ANNOTATION:?}");
+    errors.push(if approval.is_empty() {
+        FieldError::required(at, &format!("{detail}, {ENHANCEMENT}"))
     } else {
-        let how = "with either a URL or a reason starting with \"unapproved\"";
-        FieldError::invalid_text(at, word, &format!("{why} {how}, {ENHANCEMENT}"))
+        let hint = "with either a URL or a reason starting with \"unapproved\"";
+        FieldError::invalid_text(at, approval, &format!("{detail} {hint}, {ENHANCEMENT}"))
     });
 }
 
-/// Checks the names and warnings of versions. That one of them is stored and each has a schema, `validation`
-/// checks.
+/// Validates version names and warnings. `validation` checks that there is one storage version and that each
+/// has a schema.
 fn check_versions(versions: &[Json], errors: &mut Vec<FieldError>) {
-    for (place, own) in versions.iter().enumerate() {
-        let (at, name) = (format!("spec.versions[{place}]"), text(own, "name"));
-        let faults = dns1035_label_faults(name);
-        if !faults.is_empty() {
-            errors.push(FieldError::invalid_text(format!("{at}.name"), name, &faults.join(",")));
+    for (index, version) in versions.iter().enumerate() {
+        let (at, name) = (format!("spec.versions[{index}]"), string_field(version, "name"));
+        let details = dns1035_label_errors(name);
+        if !details.is_empty() {
+            errors.push(FieldError::invalid_text(format!("{at}.name"), name, &details.join(",")));
         }
-        let Some(warning) = own.get("deprecationWarning").and_then(Json::as_str) else { continue };
-        let odd = warning.char_indices().find(|(_, own)| own.is_control());
-        let wrong = [
-            (own.get("deprecated") != Some(&Json::Bool(true)))
+        let Some(warning) = version.get("deprecationWarning").and_then(Json::as_str) else {
+            continue;
+        };
+        let invalid = warning.char_indices().find(|(_, ch)| ch.is_control());
+        let problems = [
+            (version.get("deprecated") != Some(&Json::Bool(true)))
                 .then(|| "can only be set for deprecated versions".to_owned()),
             (warning.len() > WARNING_MAX)
                 .then(|| format!("must be <= {WARNING_MAX} characters long")),
             warning.is_empty().then(|| "must not be an empty string".to_owned()),
-            odd.map(|(place, _)| {
-                format!("must only contain printable UTF-8 characters; non-printable character found at index {place}")
+            invalid.map(|(index, _)| {
+                format!("must only contain printable UTF-8 characters; non-printable character found at index {index}")
             }),
         ];
-        // Where no warning may stand, only that is told.
-        let count = if wrong[0].is_some() { 1 } else { wrong.len() };
-        for why in wrong.into_iter().take(count).flatten() {
+        // If no warning is allowed, report only that error.
+        let count = if problems[0].is_some() { 1 } else { problems.len() };
+        for detail in problems.into_iter().take(count).flatten() {
             errors.push(FieldError::invalid_text(
                 format!("{at}.deprecationWarning"),
                 warning,
-                &why,
+                &detail,
             ));
         }
     }
-    let name = |own: &Json| text(own, "name").to_owned();
-    let is_known =
-        |place: usize| versions[..place].iter().any(|own| name(own) == name(&versions[place]));
-    if (0..versions.len()).any(is_known) {
+    let name = |version: &Json| string_field(version, "name").to_owned();
+    let is_duplicate = |index: usize| {
+        versions[..index].iter().any(|version| name(version) == name(&versions[index]))
+    };
+    if (0..versions.len()).any(is_duplicate) {
         errors.push(FieldError::invalid("spec.versions", "", "must contain unique version names"));
     }
 }
 
 fn check_names(names: &Json, errors: &mut Vec<FieldError>) {
-    for field in ["plural", "kind"].into_iter().filter(|field| text(names, field).is_empty()) {
+    for field in
+        ["plural", "kind"].into_iter().filter(|field| string_field(names, field).is_empty())
+    {
         errors.push(FieldError::required(format!("spec.names.{field}"), ""));
     }
-    let mut look = |field: String, own: &str, may_be_mixed: bool| {
-        let small = if may_be_mixed { own.to_lowercase() } else { own.to_owned() };
-        let faults = dns1035_label_faults(&small).join(",");
-        if (!own.is_empty() || field.ends_with(']')) && !faults.is_empty() {
+    let mut validate = |field: String, name: &str, may_be_mixed: bool| {
+        let lower = if may_be_mixed { name.to_lowercase() } else { name.to_owned() };
+        let details = dns1035_label_errors(&lower).join(",");
+        if (!name.is_empty() || field.ends_with(']')) && !details.is_empty() {
             let mixed = "may have mixed case, but should otherwise match: ";
-            let why = if may_be_mixed { format!("{mixed}{faults}") } else { faults };
-            errors.push(FieldError::invalid_text(format!("spec.names.{field}"), own, &why));
+            let detail = if may_be_mixed { format!("{mixed}{details}") } else { details };
+            errors.push(FieldError::invalid_text(format!("spec.names.{field}"), name, &detail));
         }
     };
     for (field, may_be_mixed) in
         [("plural", false), ("singular", false), ("kind", true), ("listKind", true)]
     {
-        look(field.to_owned(), text(names, field), may_be_mixed);
+        validate(field.to_owned(), string_field(names, field), may_be_mixed);
     }
     for field in ["shortNames", "categories"] {
-        let all = names.get(field).and_then(Json::as_array).into_iter().flatten();
-        for (place, own) in all.enumerate() {
-            look(format!("{field}[{place}]"), own.as_str().unwrap_or_default(), false);
+        let values = names.get(field).and_then(Json::as_array).into_iter().flatten();
+        for (index, name) in values.enumerate() {
+            validate(format!("{field}[{index}]"), name.as_str().unwrap_or_default(), false);
         }
     }
-    let (kind, list) = (text(names, "kind"), text(names, "listKind"));
+    let (kind, list) = (string_field(names, "kind"), string_field(names, "listKind"));
     if !kind.is_empty() && kind == list {
-        let why = "kind and listKind may not be the same";
-        errors.push(FieldError::invalid_text("spec.names.listKind", list, why));
+        let detail = "kind and listKind may not be the same";
+        errors.push(FieldError::invalid_text("spec.names.listKind", list, detail));
     }
 }
 
@@ -179,7 +190,7 @@ mod tests {
     use crate::api::{Kind, Object};
     use serde_json::json;
 
-    fn definition(change: (&str, Json)) -> Stored {
+    fn crd_with(change: (&str, Json)) -> Unstructured {
         let schema = json!({"openAPIV3Schema": {"type": "object", "properties": {
             "spec": {"type": "object", "properties": {"size": {"type": "integer"}}}}}});
         let mut json = json!({"metadata": {"name": "shops.example.com", "annotations": {}},
@@ -192,27 +203,27 @@ mod tests {
                     "additionalPrinterColumns": [
                         {"name": "Size", "type": "integer", "jsonPath": ".spec.size"}]}]}});
         let (path, value) = change;
-        let (owner, name) = path.rsplit_once('/').expect("a path");
-        let owner = json.pointer_mut(owner).expect(owner);
-        if let Json::Array(all) = owner {
-            all.push(value);
+        let (parent, name) = path.rsplit_once('/').expect("a path");
+        let parent = json.pointer_mut(parent).expect(parent);
+        if let Json::Array(values) = parent {
+            values.push(value);
         } else {
-            owner[name] = value;
+            parent[name] = value;
         }
         match Object::from_json(Kind::CustomResourceDefinition, json) {
-            Ok(Object::Stored(own)) => own.as_ref().clone(),
+            Ok(Object::Stored(crd)) => crd.as_ref().clone(),
             other => panic!("{other:?}"),
         }
     }
 
-    fn said(path: &str, value: Json) -> Vec<String> {
+    fn errors_for(path: &str, value: Json) -> Vec<String> {
         let mut errors = Vec::new();
-        check(&definition((path, value)), &mut errors);
+        validate_crd(&crd_with((path, value)), &mut errors);
         errors.iter().map(ToString::to_string).collect()
     }
 
     #[test]
-    fn a_definition_without_mistakes_is_taken() {
+    fn accepts_valid_crds() {
         let client = json!({"service": {"name": "a", "namespace": "b"}});
         let webhook = json!({"clientConfig": client, "conversionReviewVersions": ["v1"]});
         for (path, value) in [
@@ -227,22 +238,25 @@ mod tests {
                 json!({"name": "A", "type": "string", "jsonPath": ".status.conditions[?(@.type==\"Ready\")].status"}),
             ),
         ] {
-            assert_eq!(said(path, value.clone()), [""; 0], "{path} {value}");
+            assert_eq!(errors_for(path, value.clone()), [""; 0], "{path} {value}");
         }
     }
 
-    /// Each change brings a mistake, which is told in these words.
-    fn refused<const N: usize>(all: [(&str, Json, &str); N]) {
-        for (path, value, wanted) in all {
-            let found = said(path, value.clone());
-            assert!(found.iter().any(|own| own.contains(wanted)), "{path} {value}: {found:?}");
+    /// Asserts that each change causes an error containing the given text.
+    fn assert_rejected<const N: usize>(cases: [(&str, Json, &str); N]) {
+        for (path, value, expected) in cases {
+            let errors = errors_for(path, value.clone());
+            assert!(
+                errors.iter().any(|error| error.contains(expected)),
+                "{path} {value}: {errors:?}"
+            );
         }
     }
 
     #[test]
-    fn names_and_versions_have_their_form() {
+    fn rejects_invalid_names_and_versions() {
         let name = "a DNS-1035 label must consist of";
-        refused([
+        assert_rejected([
             ("/spec/group", json!("example"), "should be a domain with at least one dot"),
             ("/spec/group", json!("a.k8s.io"), "protected groups must have approval annotation"),
             ("/spec/scope", json!("Namespace"), "spec.scope: Unsupported value: \"Namespace\""),
@@ -261,19 +275,19 @@ mod tests {
     }
 
     #[test]
-    fn another_version_needs_a_webhook_that_can_be_reached() {
+    fn rejects_invalid_conversion_settings() {
         let (path, webhook) = ("/spec/conversion", json!({"strategy": "Webhook"}));
-        let odd = json!({"strategy": "None", "webhook": {"conversionReviewVersions": ["v1"]}});
-        refused([
+        let invalid = json!({"strategy": "None", "webhook": {"conversionReviewVersions": ["v1"]}});
+        assert_rejected([
             (path, webhook.clone(), "webhookClientConfig: Required value: required when strategy"),
             (path, webhook, "spec.conversion.conversionReviewVersions: Required value"),
-            (path, odd, "should not be set when strategy is not set to Webhook"),
+            (path, invalid, "should not be set when strategy is not set to Webhook"),
             (path, json!({"strategy": "Magic"}), "strategy: Unsupported value: \"Magic\""),
         ]);
     }
 
     #[test]
-    fn columns_and_subresources_lead_to_fields() {
+    fn rejects_invalid_columns_and_subresources() {
         let column = |field: &str, value: &str| {
             let mut column = json!({"name": "A", "type": "string", "jsonPath": ".a"});
             column[field] = json!(value);
@@ -282,15 +296,15 @@ mod tests {
         let columns = "/spec/versions/0/additionalPrinterColumns/-";
         let scale = "/spec/versions/0/subresources/scale";
         let selected = "/spec/versions/0/selectableFields";
-        let way = "spec.additionalPrinterColumns[1].JSONPath: Invalid value: \"spec.a\"";
-        let elsewhere = json!({"specReplicasPath": ".a", "statusReplicasPath": ".status.a"});
+        let path_error = "spec.additionalPrinterColumns[1].JSONPath: Invalid value: \"spec.a\"";
+        let outside_spec = json!({"specReplicasPath": ".a", "statusReplicasPath": ".status.a"});
         let schema = "/spec/versions/0/schema/openAPIV3Schema/oneOf";
-        refused([
-            (columns, column("jsonPath", "spec.a"), way),
+        assert_rejected([
+            (columns, column("jsonPath", "spec.a"), path_error),
             (columns, column("type", "text"), "must be one of boolean,date,integer,number,string"),
             (columns, column("format", "int"), "must be one of byte,date,date-time,double"),
             (scale, json!({"specReplicasPath": ".spec.a"}), "statusReplicasPath: Required value"),
-            (scale, elsewhere, "should be a json path under .spec"),
+            (scale, outside_spec, "should be a json path under .spec"),
             (selected, json!([{"jsonPath": ".spec.sise"}]), "does not refer to a valid field"),
             (selected, json!([{"jsonPath": ".spec"}]), "must point to a field of type string"),
             (schema, json!([{"required": ["spec"]}]), "at the root of the schema if the status"),
@@ -298,16 +312,16 @@ mod tests {
     }
 
     #[test]
-    fn objects_stay_where_they_are() {
+    fn update_rejects_changes_to_scope_kind_and_stored_versions() {
         let changed = |path: &str, value: Json| {
-            let (old, new) = (definition(("/spec/a", json!(1))), definition((path, value)));
+            let (old, new) = (crd_with(("/spec/a", json!(1))), crd_with((path, value)));
             let mut errors = Vec::new();
             crd_update_validation::check(&new, &old, &mut errors);
             errors.iter().map(ToString::to_string).collect::<Vec<_>>()
         };
         let other = json!([{"name": "v2", "served": true, "storage": true}]);
         assert_eq!(changed("/spec/versions/-", json!({"name": "v2"})), [""; 0]);
-        for (path, value, wanted) in [
+        for (path, value, expected) in [
             (
                 "/spec/scope",
                 json!("Cluster"),
@@ -324,8 +338,8 @@ mod tests {
                 "status.storedVersions[0]: Invalid value: \"v1\": missing from spec.versions",
             ),
         ] {
-            let found = changed(path, value);
-            assert!(found.len() == 1 && found[0].starts_with(wanted), "{found:?}");
+            let errors = changed(path, value);
+            assert!(errors.len() == 1 && errors[0].starts_with(expected), "{errors:?}");
         }
     }
 }

@@ -4,33 +4,32 @@
 
 use serde_json::Value as Json;
 
-use super::normalization::{field, others, says};
-use super::structural_schema_check::fields;
+use super::normalization::{additional_properties, is_true, property_schema};
+use super::structural_schema_check::declared_properties;
 
-/// Follows a JSON path through a schema. Returns the names on it, and the schema that it leads to.
-/// `may_quote`: names can stand in brackets, too.
+/// Resolves a JSON path in a schema. Returns the field names and the schema at the end of the path.
 ///
-/// Errors: why it leads nowhere, in the API server's words.
-pub(super) fn follow<'a>(
+/// Errors: the path is invalid. The message matches the API server's.
+pub(super) fn resolve_path<'a>(
     schema: &'a Json,
     path: &str,
-    may_quote: bool,
+    allow_brackets: bool,
 ) -> Result<(Vec<String>, &'a Json), String> {
     const END: &str = "unexpected end of JSON path";
     let (mut rest, mut schema, mut names) = (path, schema, Vec::new());
     while !rest.is_empty() {
-        let (mark, after) = token(rest);
-        let (name, next) = match mark {
+        let (delimiter, after) = next_token(rest);
+        let (name, next) = match delimiter {
             "." if after.is_empty() => return Err(END.to_owned()),
             "." => {
-                let (name, next) = token(after);
+                let (name, next) = next_token(after);
                 (name.to_owned(), next)
             }
-            "[" if !may_quote => return Err("array notation is not allowed".to_owned()),
+            "[" if !allow_brackets => return Err("array notation is not allowed".to_owned()),
             "[" if after.is_empty() => return Err(END.to_owned()),
             "[" => {
-                let (quoted, next) = token(after);
-                let name = quoted.strip_prefix('\'').and_then(|own| own.strip_suffix('\''));
+                let (quoted, next) = next_token(after);
+                let name = quoted.strip_prefix('\'').and_then(|rest| rest.strip_suffix('\''));
                 let name =
                     name.ok_or_else(|| format!("expected single quoted string but got {quoted}"))?;
                 let next = next.strip_prefix(']').ok_or(END)?;
@@ -38,13 +37,13 @@ pub(super) fn follow<'a>(
             }
             other => return Err(format!("expected [ or . but got: {other}")),
         };
-        let inner = if fields(schema).next().is_some() {
-            field(schema, &name)
-        } else if says(schema, "additionalProperties") {
-            // Under any name there may be anything.
+        let inner = if declared_properties(schema).next().is_some() {
+            property_schema(schema, &name)
+        } else if is_true(schema, "additionalProperties") {
+            // `additionalProperties: true` allows any field with any value.
             return Ok((names, &Json::Null));
         } else {
-            others(schema)
+            additional_properties(schema)
         };
         schema = inner.ok_or("does not refer to a valid field")?;
         names.push(name);
@@ -53,14 +52,14 @@ pub(super) fn follow<'a>(
     Ok((names, schema))
 }
 
-/// The first mark, name or quoted name, and what follows it.
-fn token(text: &str) -> (&str, &str) {
+/// Splits off the first delimiter, name or quoted name.
+fn next_token(text: &str) -> (&str, &str) {
     let bytes = text.as_bytes();
     let end = match bytes.first() {
         Some(b'.' | b'[' | b']') => 1,
         Some(b'\'') => {
-            let ends = |place: &usize| bytes[*place] == b'\'' && bytes[place - 1] != b'\\';
-            (1..bytes.len()).find(ends).map_or(bytes.len(), |place| place + 1)
+            let is_end = |index: &usize| bytes[*index] == b'\'' && bytes[index - 1] != b'\\';
+            (1..bytes.len()).find(is_end).map_or(bytes.len(), |index| index + 1)
         }
         _ => text.find(['.', '[', ']']).unwrap_or(text.len()),
     };
@@ -73,22 +72,23 @@ mod tests {
     use serde_json::json;
 
     #[test]
-    fn a_way_leads_to_a_field() {
+    fn resolves_valid_paths_and_rejects_invalid_ones() {
         let schema = json!({"properties": {"spec": {"properties": {"a.b": {"type": "string"},
             "labels": {"additionalProperties": {"type": "integer"}}}}}});
-        let to = |path: &str| follow(&schema, path, true).map(|(_, own)| own["type"].clone());
-        assert_eq!(to(".spec['a.b']"), Ok(json!("string")));
-        assert_eq!(to(".spec.labels['x']"), Ok(json!("integer")));
-        assert_eq!(to(".spec.labels.x"), Ok(json!("integer")));
-        for (path, why) in [
+        let type_at =
+            |path: &str| resolve_path(&schema, path, true).map(|(_, node)| node["type"].clone());
+        assert_eq!(type_at(".spec['a.b']"), Ok(json!("string")));
+        assert_eq!(type_at(".spec.labels['x']"), Ok(json!("integer")));
+        assert_eq!(type_at(".spec.labels.x"), Ok(json!("integer")));
+        for (path, error) in [
             ("spec", "expected [ or . but got: spec"),
             (".spec.", "unexpected end of JSON path"),
             (".spec.size", "does not refer to a valid field"),
             (".spec[0]", "expected single quoted string but got 0"),
         ] {
-            assert_eq!(to(path), Err(why.to_owned()), "{path}");
+            assert_eq!(type_at(path), Err(error.to_owned()), "{path}");
         }
-        let quoted = follow(&schema, ".spec['a.b']", false);
+        let quoted = resolve_path(&schema, ".spec['a.b']", false);
         assert_eq!(quoted.map(|_| ()), Err("array notation is not allowed".to_owned()));
     }
 }

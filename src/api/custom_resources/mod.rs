@@ -13,7 +13,7 @@
 //! | `cel_cost_budget` | the cost budget of rules |
 //! | `cel_types` `field_path_in_schema` | the CEL types of an object's fields; JSON paths to them |
 //!
-//! Simplified: the parts of the Gateway API have their rules in `validation`, whatever a definition says.
+//! Simplified: Gateway API kinds are validated by `validation`, regardless of their CRD.
 //! Source: kubernetes/apiextensions-apiserver:pkg/registry/customresource/strategy.go.
 
 mod cel_cost_budget;
@@ -39,102 +39,103 @@ use serde_json::Value as Json;
 use super::gateway::GROUP;
 use super::kind::Kind;
 use super::object::Object;
-use super::unstructured::Stored;
+use super::unstructured::Unstructured;
 use super::validation::FieldError;
 
 pub use crd_update_validation::check as check_change;
-pub(super) use crd_validation::check as check_schemas;
+pub(super) use crd_validation::validate_crd as check_schemas;
 
-/// Fields that every object has: the schema does not speak of them.
-const COMMON: [&str; 3] = ["apiVersion", "kind", "metadata"];
+#[doc(hidden)]
+pub use crate::aliases::custom_resources::*;
 
-/// Whether a kind has its rules in a definition that somebody wrote.
+/// The fields that every object has, regardless of its schema.
+const META_FIELDS: [&str; 3] = ["apiVersion", "kind", "metadata"];
+
+/// Whether a kind is validated by a user-supplied CRD.
 #[must_use]
-pub fn is_defined(kind: Kind) -> bool {
+pub fn is_defined_by_crd(kind: Kind) -> bool {
     matches!(kind, Kind::Custom(_)) && kind.group() != GROUP
 }
 
-/// Whether two kinds have their version in common, too.
+/// Whether two kinds are equal and have the same API version.
 #[must_use]
-pub fn is_same_version(one: Kind, other: Kind) -> bool {
-    one == other && one.api_version() == other.api_version()
+pub fn is_same_version(kind: Kind, other: Kind) -> bool {
+    kind == other && kind.api_version() == other.api_version()
 }
 
-/// What a definition says of an object's version; of the stored one, if an older object has a version that
-/// is gone.
-fn version<'a>(definition: &'a Stored, object: &Object) -> Option<&'a Json> {
+/// Returns the CRD's entry for an object's version, or the storage version if that was removed.
+fn find_version<'a>(definition: &'a Unstructured, object: &Object) -> Option<&'a Json> {
     let version = object.kind().api_version().rsplit('/').next();
     let versions = definition.at("/spec/versions")?.as_array()?;
-    let named = versions.iter().find(|own| own["name"].as_str() == version);
-    named.or_else(|| versions.iter().find(|own| own["storage"] == true))
+    let named = versions.iter().find(|entry| entry["name"].as_str() == version);
+    named.or_else(|| versions.iter().find(|entry| entry["storage"] == true))
 }
 
-fn schema<'a>(definition: &'a Stored, object: &Object) -> Option<&'a Json> {
-    version(definition, object)?.pointer("/schema/openAPIV3Schema")
+fn find_schema<'a>(definition: &'a Unstructured, object: &Object) -> Option<&'a Json> {
+    find_version(definition, object)?.pointer("/schema/openAPIV3Schema")
 }
 
-/// Whether the status is a subresource: then nobody writes it together with the rest.
+/// Whether status is a subresource, and so is not written together with the rest of the object.
 #[must_use]
-pub fn has_status(definition: &Stored, object: &Object) -> bool {
-    let own = version(definition, object).and_then(|own| own.pointer("/subresources/status"));
-    own.is_some_and(|own| !own.is_null())
+pub fn has_status_subresource(definition: &Unstructured, object: &Object) -> bool {
+    let status =
+        find_version(definition, object).and_then(|entry| entry.pointer("/subresources/status"));
+    status.is_some_and(|status| !status.is_null())
 }
 
-/// Takes the fields away that the schema does not know, and fills in its defaults. The paths of what it
-/// does not know, in order.
-pub fn settle(definition: &Stored, object: &mut Object) -> Vec<String> {
-    let Some(schema) = schema(definition, object) else { return Vec::new() };
+/// Prunes unknown fields and applies the schema's defaults. Returns the sorted paths of the pruned fields.
+pub fn prune_and_default(definition: &Unstructured, object: &mut Object) -> Vec<String> {
+    let Some(schema) = find_schema(definition, object) else { return Vec::new() };
     let mut json = object.to_json();
     let before = json.clone();
-    let unknown = normalization::settle(&mut json, schema);
-    let Object::Stored(own) = object else { return unknown };
-    let is_own = |name: &&String| !COMMON.contains(&name.as_str());
+    let unknown = normalization::prune_and_default(&mut json, schema);
+    let Object::Stored(stored) = object else { return unknown };
+    let is_custom = |name: &&String| !META_FIELDS.contains(&name.as_str());
     let (Json::Object(old), Json::Object(new)) = (&before, &json) else { return unknown };
     if old != new {
-        let rest = &mut Arc::make_mut(own).metadata.rest;
-        old.keys().filter(is_own).for_each(|name| rest.set(name, new.get(name).cloned()));
-        new.keys().filter(is_own).for_each(|name| rest.set(name, new.get(name).cloned()));
+        let rest = &mut Arc::make_mut(stored).metadata.rest;
+        old.keys().filter(is_custom).for_each(|name| rest.set(name, new.get(name).cloned()));
+        new.keys().filter(is_custom).for_each(|name| rest.set(name, new.get(name).cloned()));
     }
     unknown
 }
 
-/// Everything that the definition refuses in a new object, or in one that was `old` before: what was wrong
-/// already and has not changed may stay.
+/// Validates an object against its CRD. On update, errors in unchanged values are ignored (ratcheting).
 #[must_use]
-pub fn check(definition: &Stored, new: &Object, old: Option<&Object>) -> Vec<FieldError> {
-    let Some(schema) = schema(definition, new) else { return Vec::new() };
+pub fn check(definition: &Unstructured, new: &Object, old: Option<&Object>) -> Vec<FieldError> {
+    let Some(schema) = find_schema(definition, new) else { return Vec::new() };
     let (new, old) = (new.to_json(), old.map(Object::to_json));
-    let found = object_validation::check(schema, &new, old.as_ref());
-    let mut errors = found.errors;
-    let twice = |object: &Json| list_types::duplicates(schema, object);
-    if old.as_ref().is_none_or(|own| twice(own).is_empty()) {
-        errors.extend(twice(&new));
+    let result = object_validation::validate_object(schema, &new, old.as_ref());
+    let mut errors = result.errors;
+    let duplicates = |object: &Json| list_types::find_duplicates(schema, object);
+    if old.as_ref().is_none_or(|old| duplicates(old).is_empty()) {
+        errors.extend(duplicates(&new));
     }
     if !cel_rules::has_rules(schema) {
         return errors;
     }
-    if found.is_blocking {
-        let why = "some validation rules were not checked because the object was invalid; \
+    if result.is_blocking {
+        let detail = "some validation rules were not checked because the object was invalid; \
                    correct the existing errors to complete validation";
-        errors.push(FieldError::invalid("<nil>", "null", why));
+        errors.push(FieldError::invalid("<nil>", "null", detail));
     } else {
-        errors.extend(cel_rules::check(schema, &new, old.as_ref()));
+        errors.extend(cel_rules::validate_rules(schema, &new, old.as_ref()));
     }
     errors
 }
 
-/// The place of a field in an object; the object itself has no name.
-fn child(path: &str, name: &str) -> String {
+/// Appends a field name to a path. The root path is empty.
+fn child_path(path: &str, name: &str) -> String {
     if path.is_empty() { name.to_owned() } else { format!("{path}.{name}") }
 }
 
-/// How messages name a place: upstream has no word for the object itself.
-fn shown(path: &str) -> &str {
+/// Upstream prints the root path as `<nil>`.
+fn display_path(path: &str) -> &str {
     if path.is_empty() { "<nil>" } else { path }
 }
 
-/// A value as messages show it.
-fn quoted(value: &Json) -> String {
+/// Formats a value for an error message.
+fn display_value(value: &Json) -> String {
     value.as_str().map_or_else(|| value.to_string(), |text| format!("{text:?}"))
 }
 

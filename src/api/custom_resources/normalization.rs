@@ -4,123 +4,134 @@
 
 use serde_json::Value as Json;
 
-use super::{COMMON, child};
+use super::{META_FIELDS, child_path};
 
-/// Takes away what the schema does not know, and fills in what it says. The paths of the unknown fields.
-pub(super) fn settle(object: &mut Json, schema: &Json) -> Vec<String> {
+/// Prunes unknown fields and applies defaults. Returns the paths of the pruned fields.
+pub(super) fn prune_and_default(object: &mut Json, schema: &Json) -> Vec<String> {
     let mut unknown = Vec::new();
     prune(object, (Some(schema), false), "", &mut unknown);
     drop_nulls(object, Some(schema));
-    complete(object, schema);
+    apply_defaults(object, schema);
     unknown.sort();
     unknown
 }
 
-/// Whether a value has fields that its schema does not know. It is no whole object.
-pub(super) fn has_unknown(value: &Json, schema: &Json) -> bool {
+/// Whether a nested value has fields that its schema does not declare.
+pub(super) fn has_unknown_fields(value: &Json, schema: &Json) -> bool {
     let mut unknown = Vec::new();
     prune(&mut value.clone(), (Some(schema), false), "default", &mut unknown);
     !unknown.is_empty()
 }
 
-/// The schema of the values under names that are not listed; none where it is only said that there may be
-/// some.
-pub(super) fn others(schema: &Json) -> Option<&Json> {
-    schema.get("additionalProperties").filter(|own| own.is_object())
+/// Returns the schema in `additionalProperties`, or `None` if it is unset or a boolean.
+pub(super) fn additional_properties(schema: &Json) -> Option<&Json> {
+    schema.get("additionalProperties").filter(|node| node.is_object())
 }
 
-/// The schema of a field.
-pub(super) fn field<'a>(schema: &'a Json, name: &str) -> Option<&'a Json> {
+pub(super) fn property_schema<'a>(schema: &'a Json, name: &str) -> Option<&'a Json> {
     schema.get("properties")?.get(name)
 }
 
-/// Whether a schema has a word with `true`.
-pub(super) fn says(schema: &Json, word: &str) -> bool {
-    schema.get(word) == Some(&Json::Bool(true))
+/// Whether a schema keyword is set to `true`.
+pub(super) fn is_true(schema: &Json, keyword: &str) -> bool {
+    schema.get(keyword) == Some(&Json::Bool(true))
 }
 
-/// `is_free`: an item of a list that keeps what nobody knows.
+/// `inherited` is set for the items of a list that preserves unknown fields.
 fn prune(
     value: &mut Json,
-    (schema, is_free): (Option<&Json>, bool),
+    (schema, inherited): (Option<&Json>, bool),
     path: &str,
     unknown: &mut Vec<String>,
 ) {
-    let keeps =
-        is_free || schema.is_some_and(|own| says(own, "x-kubernetes-preserve-unknown-fields"));
+    let preserve = inherited
+        || schema.is_some_and(|node| is_true(node, "x-kubernetes-preserve-unknown-fields"));
     if let Json::Object(fields) = value {
-        let is_whole = path.is_empty()
-            || schema.is_some_and(|own| says(own, "x-kubernetes-embedded-resource"));
+        let is_resource = path.is_empty()
+            || schema.is_some_and(|node| is_true(node, "x-kubernetes-embedded-resource"));
         fields.retain(|name, inner| {
-            if is_whole && COMMON.contains(&name.as_str()) {
+            if is_resource && META_FIELDS.contains(&name.as_str()) {
                 return true;
             }
-            let at = child(path, name);
-            let known = schema.and_then(|own| field(own, name));
-            let has_others = schema.is_some_and(|own| own.get("additionalProperties").is_some());
-            if known.is_some() || has_others {
-                prune(inner, (known.or_else(|| others(schema?)), false), &at, unknown);
-            } else if !keeps {
+            let at = child_path(path, name);
+            let property = schema.and_then(|node| property_schema(node, name));
+            let has_additional =
+                schema.is_some_and(|node| node.get("additionalProperties").is_some());
+            if property.is_some() || has_additional {
+                prune(
+                    inner,
+                    (property.or_else(|| additional_properties(schema?)), false),
+                    &at,
+                    unknown,
+                );
+            } else if !preserve {
                 unknown.push(at);
                 return false;
             }
             true
         });
     } else if let Json::Array(items) = value {
-        let inner = schema.and_then(|own| own.get("items"));
-        for (place, item) in items.iter_mut().enumerate() {
-            prune(item, (inner, keeps), &format!("{path}[{place}]"), unknown);
+        let inner = schema.and_then(|node| node.get("items"));
+        for (index, item) in items.iter_mut().enumerate() {
+            prune(item, (inner, preserve), &format!("{path}[{index}]"), unknown);
         }
     }
 }
 
-/// A field that says nothing is no field, unless it may say nothing.
+/// Removes null fields that are not nullable and have no default.
 fn drop_nulls(value: &mut Json, schema: Option<&Json>) {
     if let Json::Object(fields) = value {
         fields.retain(|name, inner| {
-            let own = schema.and_then(|own| field(own, name).or_else(|| others(own)));
-            let goes =
-                own.is_some_and(|own| !says(own, "nullable") && own.get("default").is_none());
-            if inner.is_null() && goes {
+            let node = schema.and_then(|node| {
+                property_schema(node, name).or_else(|| additional_properties(node))
+            });
+            let drop_null = node
+                .is_some_and(|node| !is_true(node, "nullable") && node.get("default").is_none());
+            if inner.is_null() && drop_null {
                 return false;
             }
-            drop_nulls(inner, own);
+            drop_nulls(inner, node);
             true
         });
     } else if let Json::Array(items) = value {
-        let inner = schema.and_then(|own| own.get("items"));
+        let inner = schema.and_then(|node| node.get("items"));
         items.iter_mut().for_each(|item| drop_nulls(item, inner));
     }
 }
 
-fn complete(value: &mut Json, schema: &Json) {
-    let is_missing = |value: Option<&Json>, own: &Json| {
-        value.is_none_or(|it| it.is_null() && !says(own, "nullable"))
+fn apply_defaults(value: &mut Json, schema: &Json) {
+    let is_missing = |value: Option<&Json>, node: &Json| {
+        value.is_none_or(|value| value.is_null() && !is_true(node, "nullable"))
     };
     if let Json::Object(fields) = value {
-        let known = schema.get("properties").and_then(Json::as_object);
-        for (name, own) in known.into_iter().flatten() {
-            if let Some(default) = own.get("default").filter(|_| is_missing(fields.get(name), own))
+        let properties = schema.get("properties").and_then(Json::as_object);
+        for (name, node) in properties.into_iter().flatten() {
+            if let Some(default) =
+                node.get("default").filter(|_| is_missing(fields.get(name), node))
             {
                 fields.insert(name.clone(), default.clone());
             }
         }
         for (name, inner) in fields.iter_mut() {
-            let Some(own) = field(schema, name).or_else(|| others(schema)) else { continue };
-            replace_null(inner, own);
-            complete(inner, own);
+            let Some(node) =
+                property_schema(schema, name).or_else(|| additional_properties(schema))
+            else {
+                continue;
+            };
+            replace_null(inner, node);
+            apply_defaults(inner, node);
         }
-    } else if let (Json::Array(items), Some(own)) = (value, schema.get("items")) {
+    } else if let (Json::Array(items), Some(node)) = (value, schema.get("items")) {
         for item in items {
-            replace_null(item, own);
-            complete(item, own);
+            replace_null(item, node);
+            apply_defaults(item, node);
         }
     }
 }
 
 fn replace_null(value: &mut Json, schema: &Json) {
     if let Some(default) =
-        schema.get("default").filter(|_| value.is_null() && !says(schema, "nullable"))
+        schema.get("default").filter(|_| value.is_null() && !is_true(schema, "nullable"))
     {
         *value = default.clone();
     }
@@ -132,14 +143,14 @@ mod tests {
     use serde_json::json;
 
     #[test]
-    fn the_items_of_a_free_list_keep_their_fields() {
+    fn list_items_inherit_preserve_unknown_fields() {
         let items = json!({"type": "object", "properties": {"b": {"type": "object"}}});
         let mut schema = json!({"type": "object", "properties": {"a": {"type": "array",
             "x-kubernetes-preserve-unknown-fields": true, "items": items}}});
-        let written = json!({"a": [{"c": 1, "b": {"d": 2}}]});
-        // A field that the schema names has to be as it says.
-        assert_eq!(settle(&mut written.clone(), &schema), ["a[0].b.d"]);
+        let object = json!({"a": [{"c": 1, "b": {"d": 2}}]});
+        // A declared field is still pruned by its own schema.
+        assert_eq!(prune_and_default(&mut object.clone(), &schema), ["a[0].b.d"]);
         schema["properties"]["a"]["x-kubernetes-preserve-unknown-fields"] = json!(false);
-        assert_eq!(settle(&mut written.clone(), &schema), ["a[0].b.d", "a[0].c"]);
+        assert_eq!(prune_and_default(&mut object.clone(), &schema), ["a[0].b.d", "a[0].c"]);
     }
 }

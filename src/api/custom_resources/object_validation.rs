@@ -5,91 +5,104 @@
 
 use serde_json::{Number, Value as Json};
 
-use crate::api::cel::{has_format, is_beyond, pattern};
+use crate::api::cel::{compile_regex, has_format, is_unsimulated_regex_error};
 use crate::api::validation::{ErrorType, FieldError};
 use crate::kernel::{OrderedMap, OrderedSet};
 
-use super::list_types::keys;
-use super::normalization::{field, others};
-use super::{COMMON, child, quoted, shown};
+use super::list_types::list_map_keys;
+use super::normalization::{additional_properties, property_schema};
+use super::{META_FIELDS, child_path, display_path, display_value};
 
-/// What is wrong.
+/// The result of validating a value against a schema.
 #[derive(Debug, Default)]
-pub(super) struct Found {
+pub(super) struct SchemaResult {
     pub(super) errors: Vec<FieldError>,
-    /// Whether rules that build on the schema could not be worked out.
+    /// Whether an error prevents the CEL rules from being evaluated.
     pub(super) is_blocking: bool,
-    /// How much fits: of several schemas the one that fits best is the one that was meant.
-    fitting: usize,
+    /// The number of values with the right type, used to pick the best of several schemas.
+    matches: usize,
 }
 
-impl Found {
-    fn add(&mut self, other: Found) {
+impl SchemaResult {
+    fn merge(&mut self, other: SchemaResult) {
         self.errors.extend(other.errors);
         self.is_blocking |= other.is_blocking;
-        self.fitting += other.fitting;
+        self.matches += other.matches;
     }
 
-    fn refuse(&mut self, path: &str, value: String, why: &str) {
-        let why = format!("{path} in body {why}");
-        self.errors.push(FieldError::invalid(shown(path), value, &why));
+    fn push_invalid(&mut self, path: &str, value: String, detail: &str) {
+        let detail = format!("{path} in body {detail}");
+        self.errors.push(FieldError::invalid(display_path(path), value, &detail));
     }
 
-    /// A value that is not what the expressions of the definition count on.
-    fn refuse_type(&mut self, path: &str, found: &str, wanted: &str) {
-        self.refuse(path, format!("{found:?}"), &format!("must be of type {wanted}: {found:?}"));
+    /// A type error is blocking, because CEL rules rely on the declared types.
+    fn push_type_error(&mut self, path: &str, actual: &str, expected: &str) {
+        self.push_invalid(
+            path,
+            format!("{actual:?}"),
+            &format!("must be of type {expected}: {actual:?}"),
+        );
         self.is_blocking = true;
     }
 
-    fn block(&mut self, error: FieldError) {
+    fn push_blocking(&mut self, error: FieldError) {
         self.errors.push(error);
         self.is_blocking = true;
     }
 
-    /// What fits none or too many of several schemas.
-    fn mismatch(&mut self, path: &str, why: &str) {
-        self.errors.push(FieldError::invalid("<nil>", "\"\"", &format!("{path:?} {why}")));
+    /// Reports a value that matches none or too many of several schemas.
+    fn push_combinator_error(&mut self, path: &str, detail: &str) {
+        self.errors.push(FieldError::invalid("<nil>", "\"\"", &format!("{path:?} {detail}")));
     }
 }
 
-/// Checks an object; what has not changed may stay as it is.
-pub(super) fn check(schema: &Json, new: &Json, old: Option<&Json>) -> Found {
-    node(schema, new, old, "")
+/// Validates an object, ignoring errors in values that are unchanged from `old`.
+pub(super) fn validate_object(schema: &Json, new: &Json, old: Option<&Json>) -> SchemaResult {
+    validate_with_ratcheting(schema, new, old, "")
 }
 
-/// A value that is what it was is not refused.
-fn node(schema: &Json, value: &Json, old: Option<&Json>, path: &str) -> Found {
-    let found = inner(schema, value, old, path);
-    if old == Some(value) { Found { fitting: found.fitting, ..Found::default() } } else { found }
+/// Drops the errors of an unchanged value.
+fn validate_with_ratcheting(
+    schema: &Json,
+    value: &Json,
+    old: Option<&Json>,
+    path: &str,
+) -> SchemaResult {
+    let result = validate_value(schema, value, old, path);
+    if old == Some(value) {
+        SchemaResult { matches: result.matches, ..SchemaResult::default() }
+    } else {
+        result
+    }
 }
 
-fn inner(schema: &Json, value: &Json, old: Option<&Json>, path: &str) -> Found {
-    let mut found = Found::default();
-    check_type(schema, value, path, &mut found);
+fn validate_value(schema: &Json, value: &Json, old: Option<&Json>, path: &str) -> SchemaResult {
+    let mut result = SchemaResult::default();
+    check_type(schema, value, path, &mut result);
     if value.is_null() {
-        check_choice(schema, value, path, &mut found);
-        return found;
+        check_enum(schema, value, path, &mut result);
+        return result;
     }
-    check_several(schema, value, path, &mut found);
+    check_combinators(schema, value, path, &mut result);
     match value {
-        Json::String(text) => check_text(schema, text, path, &mut found),
-        Json::Number(number) => check_number(schema, number, path, &mut found),
-        Json::Array(items) => check_items(schema, (items, old), path, &mut found),
+        Json::String(text) => check_string(schema, text, path, &mut result),
+        Json::Number(number) => check_number(schema, number, path, &mut result),
+        Json::Array(items) => check_items(schema, (items, old), path, &mut result),
         Json::Null | Json::Bool(_) | Json::Object(_) => {}
     }
-    check_choice(schema, value, path, &mut found);
+    check_enum(schema, value, path, &mut result);
     if value.is_object() {
-        check_fields(schema, (value, old), path, &mut found);
+        check_fields(schema, (value, old), path, &mut result);
     }
-    found
+    result
 }
 
-fn check_type(schema: &Json, value: &Json, path: &str, found: &mut Found) {
-    let either = schema.get("x-kubernetes-int-or-string") == Some(&Json::Bool(true));
-    let stated = schema.get("type").and_then(Json::as_str);
+fn check_type(schema: &Json, value: &Json, path: &str, result: &mut SchemaResult) {
+    let int_or_string = schema.get("x-kubernetes-int-or-string") == Some(&Json::Bool(true));
+    let declared = schema.get("type").and_then(Json::as_str);
     let types: Vec<&str> =
-        if either { vec!["integer", "string"] } else { stated.into_iter().collect() };
-    let own = match value {
+        if int_or_string { vec!["integer", "string"] } else { declared.into_iter().collect() };
+    let kind = match value {
         Json::Null => "null",
         Json::Bool(_) => "boolean",
         Json::Number(number) if number.is_f64() => "number",
@@ -98,164 +111,187 @@ fn check_type(schema: &Json, value: &Json, path: &str, found: &mut Found) {
         Json::Array(_) => "array",
         Json::Object(_) => "object",
     };
-    let is_whole = value.as_f64().is_some_and(|own| own.fract() == 0.0);
-    let fits = types.is_empty()
-        || types.contains(&own)
-        || own == "null" && schema.get("nullable") == Some(&Json::Bool(true))
-        || own == "integer" && types.contains(&"number")
-        || own == "number" && is_whole && types.contains(&"integer");
-    if fits {
-        found.fitting += 1;
+    let is_integer = value.as_f64().is_some_and(|number| number.fract() == 0.0);
+    let is_valid = types.is_empty()
+        || types.contains(&kind)
+        || kind == "null" && schema.get("nullable") == Some(&Json::Bool(true))
+        || kind == "integer" && types.contains(&"number")
+        || kind == "number" && is_integer && types.contains(&"integer");
+    if is_valid {
+        result.matches += 1;
         return;
     }
-    // A number with a format is called by it, and so is what is given.
+    // For a numeric format, upstream's message names formats instead of types.
     let format = schema.get("format").and_then(Json::as_str);
-    let format = format.filter(|own| ["int32", "int64", "float", "double"].contains(own));
+    let format = format.filter(|format| ["int32", "int64", "float", "double"].contains(format));
     match format.filter(|_| !matches!(value, Json::Null | Json::String(_) | Json::Array(_))) {
         Some(format) => {
-            let given = if own == "number" { "float64" } else { "" };
-            found.refuse_type(path, given, format);
+            let actual = if kind == "number" { "float64" } else { "" };
+            result.push_type_error(path, actual, format);
         }
-        None => found.refuse_type(path, own, &types.join(",")),
+        None => result.push_type_error(path, kind, &types.join(",")),
     }
 }
 
-/// `allOf`, `anyOf`, `oneOf`, `not`. They do not ask what was there before: a part that was wrong already
-/// would else fit suddenly.
+/// Checks `allOf`, `anyOf`, `oneOf` and `not` without ratcheting, which would make an unchanged value match
+/// every branch.
 ///
 /// Source: kubernetes/kube-openapi:pkg/validation/validate/schema_option.go `Options`.
-fn check_several(schema: &Json, value: &Json, path: &str, found: &mut Found) {
-    let all = |word: &str| -> Vec<Found> {
-        let schemas = schema.get(word).and_then(Json::as_array).into_iter().flatten();
-        schemas.map(|own| inner(own, value, None, path)).collect()
+fn check_combinators(schema: &Json, value: &Json, path: &str, result: &mut SchemaResult) {
+    let branches = |keyword: &str| -> Vec<SchemaResult> {
+        let schemas = schema.get(keyword).and_then(Json::as_array).into_iter().flatten();
+        schemas.map(|branch| validate_value(branch, value, None, path)).collect()
     };
-    let fits = |own: &Found| own.errors.is_empty();
-    let any = all("anyOf");
-    if !any.is_empty() && !any.iter().any(fits) {
-        found.mismatch(path, "must validate at least one schema (anyOf)");
-        found.add(best(any));
+    let is_valid = |branch: &SchemaResult| branch.errors.is_empty();
+    let any_of = branches("anyOf");
+    if !any_of.is_empty() && !any_of.iter().any(is_valid) {
+        result.push_combinator_error(path, "must validate at least one schema (anyOf)");
+        result.merge(best_match(any_of));
     }
-    let one = all("oneOf");
-    let fitting = one.iter().filter(|own| fits(own)).count();
-    if !one.is_empty() && fitting != 1 {
-        let why = "must validate one and only one schema (oneOf).";
-        if fitting == 0 {
-            found.mismatch(path, &format!("{why} Found none valid"));
-            found.add(best(one));
+    let one_of = branches("oneOf");
+    let matches = one_of.iter().filter(|branch| is_valid(branch)).count();
+    if !one_of.is_empty() && matches != 1 {
+        let detail = "must validate one and only one schema (oneOf).";
+        if matches == 0 {
+            result.push_combinator_error(path, &format!("{detail} Found none valid"));
+            result.merge(best_match(one_of));
         } else {
-            found.mismatch(path, &format!("{why} Found {fitting} valid alternatives"));
+            result.push_combinator_error(
+                path,
+                &format!("{detail} Found {matches} valid alternatives"),
+            );
         }
     }
-    let every = all("allOf");
-    let (count, fitting) = (every.len(), every.iter().filter(|own| fits(own)).count());
-    every.into_iter().for_each(|own| found.add(own));
-    if fitting != count {
-        let none = if fitting == 0 { ". None validated" } else { "" };
-        found.mismatch(path, &format!("must validate all the schemas (allOf){none}"));
+    let all_of = branches("allOf");
+    let (count, matches) = (all_of.len(), all_of.iter().filter(|branch| is_valid(branch)).count());
+    all_of.into_iter().for_each(|branch| result.merge(branch));
+    if matches != count {
+        let none = if matches == 0 { ". None validated" } else { "" };
+        result.push_combinator_error(path, &format!("must validate all the schemas (allOf){none}"));
     }
-    let not = schema.get("not").map(|own| inner(own, value, None, path));
-    if not.is_some_and(|own| fits(&own)) {
-        found.mismatch(path, "must not validate the schema (not)");
+    let not = schema.get("not").map(|branch| validate_value(branch, value, None, path));
+    if not.is_some_and(|branch| is_valid(&branch)) {
+        result.push_combinator_error(path, "must not validate the schema (not)");
     }
 }
 
-/// The first of those that fit best.
-fn best(all: Vec<Found>) -> Found {
-    let most = all.iter().map(|own| own.fitting).max();
-    all.into_iter().find(|own| Some(own.fitting) == most).unwrap_or_default()
+/// Returns the first result with the most matches.
+fn best_match(results: Vec<SchemaResult>) -> SchemaResult {
+    let max = results.iter().map(|branch| branch.matches).max();
+    results.into_iter().find(|branch| Some(branch.matches) == max).unwrap_or_default()
 }
 
-fn bound(schema: &Json, word: &str) -> Option<usize> {
-    usize::try_from(schema.get(word)?.as_u64()?).ok()
+fn schema_limit(schema: &Json, keyword: &str) -> Option<usize> {
+    usize::try_from(schema.get(keyword)?.as_u64()?).ok()
 }
 
-/// The first thing that is wrong with a text, and its format.
-fn check_text(schema: &Json, text: &str, path: &str, found: &mut Found) {
+/// Reports the first length or pattern violation, and any format violation.
+fn check_string(schema: &Json, text: &str, path: &str, result: &mut SchemaResult) {
     let count = text.chars().count();
-    let stated = |word: &str| schema.get(word).and_then(Json::as_str).filter(|own| !own.is_empty());
-    if let Some(most) = bound(schema, "maxLength").filter(|most| count > *most) {
-        found.block(FieldError::too_long(path, most));
-    } else if let Some(least) = bound(schema, "minLength").filter(|least| count < *least) {
-        found.refuse(path, format!("{text:?}"), &format!("should be at least {least} chars long"));
-    } else if let Some(own) = stated("pattern") {
-        let why = match pattern(own) {
-            Ok(own) if own.is_match(text) => None,
+    let declared = |keyword: &str| {
+        schema.get(keyword).and_then(Json::as_str).filter(|value| !value.is_empty())
+    };
+    if let Some(max) = schema_limit(schema, "maxLength").filter(|max| count > *max) {
+        result.push_blocking(FieldError::too_long(path, max));
+    } else if let Some(min) = schema_limit(schema, "minLength").filter(|min| count < *min) {
+        result.push_invalid(
+            path,
+            format!("{text:?}"),
+            &format!("should be at least {min} chars long"),
+        );
+    } else if let Some(source) = declared("pattern") {
+        let detail = match compile_regex(source) {
+            Ok(regex) if regex.is_match(text) => None,
             Ok(_) => Some(String::new()),
-            Err(why) if is_beyond(&why) => None,
-            Err(why) => Some(format!(", but pattern is invalid: {why}")),
+            Err(detail) if is_unsimulated_regex_error(&detail) => None,
+            Err(detail) => Some(format!(", but pattern is invalid: {detail}")),
         };
-        if let Some(why) = why {
-            found.refuse(path, format!("{text:?}"), &format!("should match '{own}{why}'"));
+        if let Some(detail) = detail {
+            result.push_invalid(
+                path,
+                format!("{text:?}"),
+                &format!("should match '{source}{detail}'"),
+            );
         }
     }
-    let is_text = schema.get("type").is_none_or(|own| own == "string");
-    if let Some(format) = stated("format").filter(|own| is_text && !has_format(text, own)) {
-        found.refuse_type(path, text, format);
+    let is_text = schema.get("type").is_none_or(|kind| kind == "string");
+    if let Some(format) = declared("format").filter(|format| is_text && !has_format(text, format)) {
+        result.push_type_error(path, text, format);
     }
 }
 
-fn check_number(schema: &Json, number: &Number, path: &str, found: &mut Found) {
-    let Some(own) = number.as_f64() else { return };
-    let limit = |word: &str| schema.get(word).and_then(Json::as_f64);
-    let excludes = |word: &str| schema.get(word) == Some(&Json::Bool(true));
-    let shown = || number.to_string();
-    if schema.get("format").is_some_and(|own| own == "int32") && own.abs() > f64::from(i32::MAX) {
-        let why = format!("Checked value must be of type integer with format int32 in {path}");
-        found.errors.push(FieldError::invalid("<nil>", "\"\"", &why));
+fn check_number(schema: &Json, number: &Number, path: &str, result: &mut SchemaResult) {
+    let Some(value) = number.as_f64() else { return };
+    let limit = |keyword: &str| schema.get(keyword).and_then(Json::as_f64);
+    let excludes = |keyword: &str| schema.get(keyword) == Some(&Json::Bool(true));
+    let display = || number.to_string();
+    if schema.get("format").is_some_and(|format| format == "int32")
+        && value.abs() > f64::from(i32::MAX)
+    {
+        let detail = format!("Checked value must be of type integer with format int32 in {path}");
+        result.errors.push(FieldError::invalid("<nil>", "\"\"", &detail));
     }
-    if let Some(factor) = limit("multipleOf").filter(|it| *it > 0.0) {
-        // A number that is written as a whole one sees only the whole part of the factor.
+    if let Some(factor) = limit("multipleOf").filter(|factor| *factor > 0.0) {
+        // For an integer, the factor is truncated.
         let factor = if number.is_f64() { factor } else { factor.trunc() };
         if factor == 0.0 {
-            let why = format!("factor MultipleOf declared for {path} must be positive: 0");
-            found.errors.push(FieldError::invalid(path, "0", &why));
-        } else if !is_multiple(own, factor) {
-            found.refuse(path, shown(), &format!("should be a multiple of {factor}"));
+            let detail = format!("factor MultipleOf declared for {path} must be positive: 0");
+            result.errors.push(FieldError::invalid(path, "0", &detail));
+        } else if !is_multiple(value, factor) {
+            result.push_invalid(path, display(), &format!("should be a multiple of {factor}"));
         }
     }
-    if let Some(least) = limit("minimum") {
-        let is_open = excludes("exclusiveMinimum");
-        if own < least || is_open && own <= least {
-            let or_equal = if is_open { "" } else { " or equal to" };
-            found.refuse(path, shown(), &format!("should be greater than{or_equal} {least}"));
+    if let Some(min) = limit("minimum") {
+        let exclusive = excludes("exclusiveMinimum");
+        if value < min || exclusive && value <= min {
+            let or_equal = if exclusive { "" } else { " or equal to" };
+            result.push_invalid(
+                path,
+                display(),
+                &format!("should be greater than{or_equal} {min}"),
+            );
         }
     }
-    if let Some(most) = limit("maximum") {
-        let is_open = excludes("exclusiveMaximum");
-        if own > most || is_open && own >= most {
-            let or_equal = if is_open { "" } else { " or equal to" };
-            found.refuse(path, shown(), &format!("should be less than{or_equal} {most}"));
+    if let Some(max) = limit("maximum") {
+        let exclusive = excludes("exclusiveMaximum");
+        if value > max || exclusive && value >= max {
+            let or_equal = if exclusive { "" } else { " or equal to" };
+            result.push_invalid(path, display(), &format!("should be less than{or_equal} {max}"));
         }
     }
 }
 
-/// Whether a number is a multiple of a factor, but for what the last digits of a fraction lose.
+/// Allows for floating-point rounding errors.
 ///
 /// Source: kubernetes/kube-openapi:pkg/validation/validate/values.go `MultipleOfNativeType`;
 /// go-openapi/swag:convert.go `IsFloat64AJSONInteger`.
 fn is_multiple(number: f64, factor: f64) -> bool {
-    let times = if factor < 1.0 { 1.0 / factor * number } else { number / factor };
-    let whole = times.trunc();
-    times == whole || (times - whole).abs() / (times.abs() + whole.abs()) < 1e-9
+    let quotient = if factor < 1.0 { 1.0 / factor * number } else { number / factor };
+    let whole = quotient.trunc();
+    quotient == whole || (quotient - whole).abs() / (quotient.abs() + whole.abs()) < 1e-9
 }
 
-/// What a list had before, by the keys of its items; only a list that is a map has a past.
-pub(super) struct Past<'a>(OrderedMap<String, &'a Json>);
+/// The items of the old list by map key. Empty unless the list type is `map`.
+pub(super) struct OldListItems<'a>(OrderedMap<String, &'a Json>);
 
-impl<'a> Past<'a> {
-    pub(super) fn of(schema: &Json, old: Option<&'a Json>) -> Self {
-        let is_map = schema.get("x-kubernetes-list-type").is_some_and(|own| own == "map");
+impl<'a> OldListItems<'a> {
+    pub(super) fn new(schema: &Json, old: Option<&'a Json>) -> Self {
+        let is_map = schema.get("x-kubernetes-list-type").is_some_and(|kind| kind == "map");
         let old = old.and_then(Json::as_array).filter(|_| is_map);
-        let mut all = OrderedMap::new();
+        let mut by_key = OrderedMap::new();
         for item in old.into_iter().flatten() {
-            all.entry(keys(schema, item).to_string()).or_insert(item);
+            by_key.entry(list_map_keys(schema, item).to_string()).or_insert(item);
         }
-        Past(all)
+        OldListItems(by_key)
     }
 
-    /// What was in the place of an item.
+    /// Returns the old item with the same keys.
     pub(super) fn get(&self, schema: &Json, item: &Json) -> Option<&'a Json> {
-        if self.0.is_empty() { None } else { self.0.get(&keys(schema, item).to_string()).copied() }
+        if self.0.is_empty() {
+            None
+        } else {
+            self.0.get(&list_map_keys(schema, item).to_string()).copied()
+        }
     }
 }
 
@@ -263,40 +299,45 @@ fn check_items(
     schema: &Json,
     (items, old): (&[Json], Option<&Json>),
     path: &str,
-    found: &mut Found,
+    result: &mut SchemaResult,
 ) {
-    if let Some(own) = schema.get("items") {
-        let past = Past::of(schema, old);
-        for (place, item) in items.iter().enumerate() {
-            found.add(node(own, item, past.get(schema, item), &format!("{path}[{place}]")));
+    if let Some(item_schema) = schema.get("items") {
+        let old_items = OldListItems::new(schema, old);
+        for (index, item) in items.iter().enumerate() {
+            result.merge(validate_with_ratcheting(
+                item_schema,
+                item,
+                old_items.get(schema, item),
+                &format!("{path}[{index}]"),
+            ));
         }
     }
     let count = items.len();
-    if let Some(least) = bound(schema, "minItems").filter(|least| count < *least) {
-        found.refuse(path, count.to_string(), &format!("should have at least {least} items"));
+    if let Some(min) = schema_limit(schema, "minItems").filter(|min| count < *min) {
+        result.push_invalid(path, count.to_string(), &format!("should have at least {min} items"));
     }
-    if let Some(most) = bound(schema, "maxItems").filter(|most| count > *most) {
-        found.block(FieldError::too_many(path, count, most));
+    if let Some(max) = schema_limit(schema, "maxItems").filter(|max| count > *max) {
+        result.push_blocking(FieldError::too_many(path, count, max));
     }
     let must_differ = schema.get("uniqueItems") == Some(&Json::Bool(true));
-    let mut known = OrderedSet::new();
-    if must_differ && !items.iter().all(|item| known.insert(item.to_string())) {
-        found.refuse(path, "\"\"".to_owned(), "shouldn't contain duplicates");
+    let mut unique = OrderedSet::new();
+    if must_differ && !items.iter().all(|item| unique.insert(item.to_string())) {
+        result.push_invalid(path, "\"\"".to_owned(), "shouldn't contain duplicates");
     }
 }
 
-/// `enum`: one of these.
-fn check_choice(schema: &Json, value: &Json, path: &str, found: &mut Found) {
+fn check_enum(schema: &Json, value: &Json, path: &str, result: &mut SchemaResult) {
     let Some(choices) = schema.get("enum").and_then(Json::as_array) else { return };
     if choices.is_empty() || !value.is_null() && choices.contains(value) {
         return;
     }
-    let listed = |own: &Json| format!("{:?}", own.as_str().map_or(own.to_string(), str::to_owned));
+    let listed =
+        |choice: &Json| format!("{:?}", choice.as_str().map_or(choice.to_string(), str::to_owned));
     let listed: Vec<String> = choices.iter().map(listed).collect();
-    found.block(FieldError {
-        path: shown(path).to_owned(),
+    result.push_blocking(FieldError {
+        path: display_path(path).to_owned(),
         kind: ErrorType::NotSupported,
-        value: quoted(value),
+        value: display_value(value),
         detail: format!("supported values: {}", listed.join(", ")),
     });
 }
@@ -305,26 +346,34 @@ fn check_fields(
     schema: &Json,
     (value, old): (&Json, Option<&Json>),
     path: &str,
-    found: &mut Found,
+    result: &mut SchemaResult,
 ) {
     let fields = || value.as_object().into_iter().flatten();
     let count = fields().count();
-    if let Some(least) = bound(schema, "minProperties").filter(|least| count < *least) {
-        found.refuse(path, count.to_string(), &format!("should have at least {least} properties"));
+    if let Some(min) = schema_limit(schema, "minProperties").filter(|min| count < *min) {
+        result.push_invalid(
+            path,
+            count.to_string(),
+            &format!("should have at least {min} properties"),
+        );
     }
-    if let Some(most) = bound(schema, "maxProperties").filter(|most| count > *most) {
-        found.block(FieldError::too_many(shown(path), count, most));
+    if let Some(max) = schema_limit(schema, "maxProperties").filter(|max| count > *max) {
+        result.push_blocking(FieldError::too_many(display_path(path), count, max));
     }
     for (name, inner) in fields() {
-        let Some(own) = field(schema, name).or_else(|| others(schema)) else { continue };
-        // What every object has is always looked at.
-        let is_common = path.is_empty() && COMMON.contains(&name.as_str());
-        let old = old.and_then(|own| own.get(name)).filter(|_| !is_common);
-        found.add(node(own, inner, old, &child(path, name)));
+        let Some(property) =
+            property_schema(schema, name).or_else(|| additional_properties(schema))
+        else {
+            continue;
+        };
+        // `apiVersion`, `kind` and `metadata` are never ratcheted.
+        let is_common = path.is_empty() && META_FIELDS.contains(&name.as_str());
+        let old = old.and_then(|old| old.get(name)).filter(|_| !is_common);
+        result.merge(validate_with_ratcheting(property, inner, old, &child_path(path, name)));
     }
-    let wanted = schema.get("required").and_then(Json::as_array).into_iter().flatten();
-    for name in wanted.filter_map(Json::as_str).filter(|name| value.get(name).is_none()) {
-        found.block(FieldError::required(child(path, name), ""));
+    let required = schema.get("required").and_then(Json::as_array).into_iter().flatten();
+    for name in required.filter_map(Json::as_str).filter(|name| value.get(name).is_none()) {
+        result.push_blocking(FieldError::required(child_path(path, name), ""));
     }
 }
 
@@ -334,59 +383,59 @@ mod tests {
 
     use super::*;
 
-    fn said(schema: &Json, new: &Json, old: Option<&Json>) -> Vec<String> {
-        check(schema, new, old).errors.iter().map(ToString::to_string).collect()
+    fn errors_for(schema: &Json, new: &Json, old: Option<&Json>) -> Vec<String> {
+        validate_object(schema, new, old).errors.iter().map(ToString::to_string).collect()
     }
 
     #[test]
-    fn a_pattern_that_nobody_can_read_fits_nothing() {
+    fn invalid_pattern_matches_nothing() {
         let schema = json!({"properties": {"a": {"type": "string", "pattern": "^(?=a)"}}});
-        let why = "a in body should match '^(?=a), but pattern is invalid: error parsing regexp: \
+        let detail = "a in body should match '^(?=a), but pattern is invalid: error parsing regexp: \
                    invalid or unsupported Perl syntax: `(?=`'";
-        let found = said(&schema, &json!({"a": "ab"}), None);
-        assert_eq!(found, [format!("a: Invalid value: \"ab\": {why}")]);
+        let errors = errors_for(&schema, &json!({"a": "ab"}), None);
+        assert_eq!(errors, [format!("a: Invalid value: \"ab\": {detail}")]);
         let schema = json!({"properties": {"a": {"type": "string", "pattern": r"^[\w-./]+\pL$"}}});
-        assert_eq!(said(&schema, &json!({"a": "a/b"}), None), [""; 0]);
+        assert_eq!(errors_for(&schema, &json!({"a": "a/b"}), None), [""; 0]);
     }
 
     #[test]
-    fn what_was_wrong_already_does_not_make_another_schema_fit() {
-        // `size` is wrong for the second schema, before and after.
+    fn ratcheting_does_not_apply_inside_combinators() {
+        // `size` violates the second schema both before and after the update.
         let schema = json!({"properties": {"size": {"type": "integer"}, "b": {"type": "integer"}},
             "oneOf": [{"properties": {"size": {"maximum": 5}}}, {"properties": {"size": {"minimum": 6}}}]});
         let (old, new) = (json!({"size": 3, "b": 1}), json!({"size": 3, "b": 2}));
-        assert_eq!(said(&schema, &new, Some(&old)), [""; 0]);
+        assert_eq!(errors_for(&schema, &new, Some(&old)), [""; 0]);
         let schema = json!({"not": {"properties": {"size": {"minimum": 6}}}});
-        assert_eq!(said(&schema, &new, Some(&old)), [""; 0]);
+        assert_eq!(errors_for(&schema, &new, Some(&old)), [""; 0]);
     }
 
     #[test]
-    fn a_fraction_may_lose_its_last_digits() {
-        for (number, factor, fits) in [
+    fn multiple_of_tolerates_rounding_errors() {
+        for (number, factor, is_valid) in [
             (0.3, 0.1, true),
             (0.07, 0.01, true),
             (0.35, 0.1, false),
             (9.0, 3.0, true),
             (7.0, 2.0, false),
         ] {
-            assert_eq!(is_multiple(number, factor), fits, "{number} {factor}");
+            assert_eq!(is_multiple(number, factor), is_valid, "{number} {factor}");
         }
         let schema = json!({"properties": {"a": {"type": "number", "multipleOf": 0.5}}});
-        assert_eq!(said(&schema, &json!({"a": 1.5}), None), [""; 0]);
-        let why = "a: Invalid value: 0: factor MultipleOf declared for a must be positive: 0";
-        assert_eq!(said(&schema, &json!({"a": 3}), None), [why]);
+        assert_eq!(errors_for(&schema, &json!({"a": 1.5}), None), [""; 0]);
+        let detail = "a: Invalid value: 0: factor MultipleOf declared for a must be positive: 0";
+        assert_eq!(errors_for(&schema, &json!({"a": 3}), None), [detail]);
     }
 
     #[test]
-    fn an_item_is_found_again_by_its_keys() {
+    fn ratcheting_correlates_list_items_by_key() {
         let schema = json!({"x-kubernetes-list-type": "map", "x-kubernetes-list-map-keys": ["name"],
             "items": {"properties": {"size": {"maximum": 5}}}, "uniqueItems": true});
         let old = json!([{"name": "a", "size": 9}, {"name": "b", "size": 9}]);
         let new = json!([{"name": "b", "size": 9}, {"name": "c", "size": 9}]);
-        let found = said(&schema, &new, Some(&old));
-        assert_eq!(found.len(), 1, "{found:?}");
-        assert!(found[0].contains("[1].size"), "{found:?}");
-        let twice = json!([{"name": "b"}, {"name": "b"}]);
-        assert!(said(&schema, &twice, None)[0].contains("shouldn't contain duplicates"));
+        let errors = errors_for(&schema, &new, Some(&old));
+        assert_eq!(errors.len(), 1, "{errors:?}");
+        assert!(errors[0].contains("[1].size"), "{errors:?}");
+        let duplicated = json!([{"name": "b"}, {"name": "b"}]);
+        assert!(errors_for(&schema, &duplicated, None)[0].contains("shouldn't contain duplicates"));
     }
 }

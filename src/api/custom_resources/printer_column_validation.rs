@@ -8,77 +8,76 @@ use serde_json::Value as Json;
 
 use crate::api::validation::FieldError;
 
-use super::crd_validation::{spread, text};
-use super::field_path_in_schema::follow;
-use super::structural_schema_check::kind;
+use super::crd_validation::{per_version_field, string_field};
+use super::field_path_in_schema::resolve_path;
+use super::structural_schema_check::declared_type;
 
 /// Types that a column can have. Source: as above, `printerColumnDatatypes`.
 const TYPES: [&str; 5] = ["boolean", "date", "integer", "number", "string"];
 /// Formats that a column can have. Source: as above, `customResourceColumnDefinitionFormats`.
 const FORMATS: [&str; 8] =
     ["byte", "date", "date-time", "double", "float", "int32", "int64", "password"];
-/// The most selectable fields of a version.
-const SELECTED_MAX: usize = 8;
+const MAX_SELECTABLE_FIELDS: usize = 8;
 
-/// Checks columns, scales and the fields that objects are selected by, of all versions.
+/// Validates the printer columns, scale subresource and selectable fields of all versions.
 pub(super) fn check(versions: &[Json], errors: &mut Vec<FieldError>) {
-    for (path, own) in spread(versions, "subresources", "subresources") {
-        if let Some(scale) = own.get("scale").filter(|own| !own.is_null()) {
+    for (path, value) in per_version_field(versions, "subresources", "subresources") {
+        if let Some(scale) = value.get("scale").filter(|value| !value.is_null()) {
             check_scale(scale, &format!("{path}.scale"), errors);
         }
     }
     let columns = "additionalPrinterColumns";
-    for (path, own) in spread(versions, columns, columns) {
-        for (place, own) in own.as_array().into_iter().flatten().enumerate() {
-            check_column(own, &format!("{path}[{place}]"), errors);
+    for (path, value) in per_version_field(versions, columns, columns) {
+        for (index, column) in value.as_array().into_iter().flatten().enumerate() {
+            check_column(column, &format!("{path}[{index}]"), errors);
         }
     }
-    for (path, own) in spread(versions, "selectableFields", "selectableFields") {
-        let is_its = |version: &&Json| {
-            version.get("selectableFields").is_some_and(|it| std::ptr::eq(it, own))
+    for (path, value) in per_version_field(versions, "selectableFields", "selectableFields") {
+        let declares = |version: &&Json| {
+            version.get("selectableFields").is_some_and(|list| std::ptr::eq(list, value))
         };
-        let version = versions.iter().find(is_its);
-        let schema = version.and_then(|own| own.pointer("/schema/openAPIV3Schema"));
-        if let Some((schema, all)) = schema.zip(own.as_array()) {
-            check_selected(all, schema, &path, errors);
+        let version = versions.iter().find(declares);
+        let schema = version.and_then(|version| version.pointer("/schema/openAPIV3Schema"));
+        if let Some((schema, fields)) = schema.zip(value.as_array()) {
+            check_selectable_fields(fields, schema, &path, errors);
         }
     }
 }
 
 fn check_column(column: &Json, path: &str, errors: &mut Vec<FieldError>) {
     let at = |field: &str| format!("{path}.{field}");
-    if text(column, "name").is_empty() {
+    if string_field(column, "name").is_empty() {
         errors.push(FieldError::required(at("name"), ""));
     }
-    let why = format!("must be one of {}", TYPES.join(","));
-    match text(column, "type") {
-        "" => errors.push(FieldError::required(at("type"), &why)),
-        own if !TYPES.contains(&own) => {
-            errors.push(FieldError::invalid_text(at("type"), own, &why));
+    let detail = format!("must be one of {}", TYPES.join(","));
+    match string_field(column, "type") {
+        "" => errors.push(FieldError::required(at("type"), &detail)),
+        value if !TYPES.contains(&value) => {
+            errors.push(FieldError::invalid_text(at("type"), value, &detail));
         }
         _ => {}
     }
-    let format = text(column, "format");
+    let format = string_field(column, "format");
     if !format.is_empty() && !FORMATS.contains(&format) {
-        let why = format!("must be one of {}", FORMATS.join(","));
-        errors.push(FieldError::invalid_text(at("format"), format, &why));
+        let detail = format!("must be one of {}", FORMATS.join(","));
+        errors.push(FieldError::invalid_text(at("format"), format, &detail));
     }
-    check_path(text(column, "jsonPath"), &at("JSONPath"), errors);
+    check_path(string_field(column, "jsonPath"), &at("JSONPath"), errors);
 }
 
-/// Checks that a JSON path is there and begins with a point. Returns whether it does.
-fn check_path(own: &str, path: &str, errors: &mut Vec<FieldError>) -> bool {
-    if own.is_empty() {
+/// Checks that a JSON path is set and starts with a dot. Returns whether it is valid.
+fn check_path(json_path: &str, path: &str, errors: &mut Vec<FieldError>) -> bool {
+    if json_path.is_empty() {
         errors.push(FieldError::required(path, ""));
-    } else if !own.starts_with('.') {
-        let why = "must be a simple json path starting with .";
-        errors.push(FieldError::invalid_text(path, own, why));
+    } else if !json_path.starts_with('.') {
+        let detail = "must be a simple json path starting with .";
+        errors.push(FieldError::invalid_text(path, json_path, detail));
     }
-    own.starts_with('.')
+    json_path.starts_with('.')
 }
 
 fn check_scale(scale: &Json, path: &str, errors: &mut Vec<FieldError>) {
-    for (field, places, why) in [
+    for (field, prefixes, detail) in [
         ("specReplicasPath", &[".spec."][..], "should be a json path under .spec"),
         ("statusReplicasPath", &[".status."], "should be a json path under .status"),
         (
@@ -87,48 +86,54 @@ fn check_scale(scale: &Json, path: &str, errors: &mut Vec<FieldError>) {
             "should be a json path under either .spec or .status",
         ),
     ] {
-        let (own, at) = (text(scale, field), format!("{path}.{field}"));
-        let may_lack = field == "labelSelectorPath" && own.is_empty();
-        if !may_lack
-            && check_path(own, &at, errors)
-            && !places.iter().any(|place| own.starts_with(place))
+        let (json_path, at) = (string_field(scale, field), format!("{path}.{field}"));
+        let omitted = field == "labelSelectorPath" && json_path.is_empty();
+        if !omitted
+            && check_path(json_path, &at, errors)
+            && !prefixes.iter().any(|prefix| json_path.starts_with(prefix))
         {
-            errors.push(FieldError::invalid_text(at, own, why));
+            errors.push(FieldError::invalid_text(at, json_path, detail));
         }
     }
 }
 
-fn check_selected(all: &[Json], schema: &Json, path: &str, errors: &mut Vec<FieldError>) {
-    let mut known: Vec<Vec<String>> = Vec::new();
-    for (place, own) in all.iter().enumerate() {
-        let (own, at) = (text(own, "jsonPath"), format!("{path}[{place}].jsonPath"));
-        if own.is_empty() {
+fn check_selectable_fields(
+    fields: &[Json],
+    schema: &Json,
+    path: &str,
+    errors: &mut Vec<FieldError>,
+) {
+    let mut unique: Vec<Vec<String>> = Vec::new();
+    for (index, field) in fields.iter().enumerate() {
+        let (json_path, at) =
+            (string_field(field, "jsonPath"), format!("{path}[{index}].jsonPath"));
+        if json_path.is_empty() {
             errors.push(FieldError::required(at, ""));
             continue;
         }
-        let (names, found) = match follow(schema, own, false) {
-            Ok(found) => found,
-            Err(why) => {
-                let why = format!("is an invalid path: {why}");
-                errors.push(FieldError::invalid_text(at, own, &why));
+        let (names, target) = match resolve_path(schema, json_path, false) {
+            Ok(target) => target,
+            Err(detail) => {
+                let detail = format!("is an invalid path: {detail}");
+                errors.push(FieldError::invalid_text(at, json_path, &detail));
                 continue;
             }
         };
-        if names.first().is_some_and(|own| own == "metadata") {
-            let why = "must not point to fields in metadata";
-            errors.push(FieldError::invalid_text(&*at, own, why));
+        if names.first().is_some_and(|name| name == "metadata") {
+            let detail = "must not point to fields in metadata";
+            errors.push(FieldError::invalid_text(&*at, json_path, detail));
         }
-        if !["boolean", "integer", "string"].contains(&kind(found)) {
-            let why = "must point to a field of type string, boolean or integer. Enum string fields and strings with formats are allowed.";
-            errors.push(FieldError::invalid_text(&*at, own, why));
+        if !["boolean", "integer", "string"].contains(&declared_type(target)) {
+            let detail = "must point to a field of type string, boolean or integer. Enum string fields and strings with formats are allowed.";
+            errors.push(FieldError::invalid_text(&*at, json_path, detail));
         }
-        if known.contains(&names) {
-            errors.push(FieldError::duplicate(at, own));
+        if unique.contains(&names) {
+            errors.push(FieldError::duplicate(at, json_path));
         } else {
-            known.push(names);
+            unique.push(names);
         }
     }
-    if known.len() > SELECTED_MAX {
-        errors.push(FieldError::too_many(path, known.len(), SELECTED_MAX));
+    if unique.len() > MAX_SELECTABLE_FIELDS {
+        errors.push(FieldError::too_many(path, unique.len(), MAX_SELECTABLE_FIELDS));
     }
 }

@@ -4,13 +4,13 @@ use serde_json::json;
 
 use super::*;
 
-fn definition(schema: &Json) -> Stored {
+fn crd_with_schema(schema: &Json) -> Unstructured {
     let json = json!({"metadata": {"name": "shops.example.com"}, "spec": {"group": "example.com",
         "names": {"kind": "Shop", "plural": "shops"}, "scope": "Namespaced", "versions": [
             {"name": "v1", "served": true, "storage": true, "schema": {"openAPIV3Schema": {
                 "type": "object", "properties": {"spec": schema}}}}]}});
     match Object::from_json(Kind::CustomResourceDefinition, json) {
-        Ok(Object::Stored(own)) => own.as_ref().clone(),
+        Ok(Object::Stored(crd)) => crd.as_ref().clone(),
         other => panic!("{other:?}"),
     }
 }
@@ -20,14 +20,14 @@ fn shop(spec: Json) -> Object {
     Object::from_json(Kind::in_version("example.com/v1", "Shop"), json).expect("an object")
 }
 
-fn said(schema: &Json, new: Json, old: Option<Json>) -> Vec<String> {
+fn errors_for(schema: &Json, new: Json, old: Option<Json>) -> Vec<String> {
     let old = old.map(shop);
-    let found = check(&definition(schema), &shop(new), old.as_ref());
-    found.iter().map(ToString::to_string).collect()
+    let errors = check(&crd_with_schema(schema), &shop(new), old.as_ref());
+    errors.iter().map(ToString::to_string).collect()
 }
 
-/// What `check` says of the schema `s` with the one field `a`.
-pub(super) fn said_of_field(
+/// Runs `check` on a schema at path `s` with the single field `a`.
+pub(super) fn field_errors(
     check: fn(&Json, &str, &mut Vec<FieldError>),
     field: &Json,
 ) -> Vec<String> {
@@ -38,7 +38,7 @@ pub(super) fn said_of_field(
 }
 
 #[test]
-fn unknown_fields_leave_and_defaults_come() {
+fn prunes_unknown_fields_and_applies_defaults() {
     let schema = json!({"type": "object", "properties": {
         "size": {"type": "integer", "default": 3},
         "free": {"type": "object", "x-kubernetes-preserve-unknown-fields": true},
@@ -47,16 +47,16 @@ fn unknown_fields_leave_and_defaults_come() {
         "labels": {"type": "object", "additionalProperties": {"type": "string"}}}});
     let mut object = shop(json!({"sise": 5, "free": {"a": {"b": 1}}, "labels": {"x": "y"},
         "size": null, "parts": [{"name": "a", "prot": 1}]}));
-    let unknown = settle(&definition(&schema), &mut object);
+    let unknown = prune_and_default(&crd_with_schema(&schema), &mut object);
     assert_eq!(unknown, ["spec.parts[0].prot", "spec.sise"]);
-    let wanted = json!({"size": 3, "free": {"a": {"b": 1}}, "labels": {"x": "y"},
+    let expected = json!({"size": 3, "free": {"a": {"b": 1}}, "labels": {"x": "y"},
         "parts": [{"name": "a", "port": 80}]});
-    assert_eq!(object.to_json()["spec"], wanted);
+    assert_eq!(object.to_json()["spec"], expected);
     assert_eq!(object.meta().name, "a");
 }
 
 #[test]
-fn a_schema_refuses_in_upstreams_words() {
+fn schema_errors_match_upstream_messages() {
     let schema = json!({"type": "object", "required": ["size", "mode"], "properties": {
         "size": {"type": "integer", "minimum": 1, "maximum": 10},
         "mode": {"type": "string", "enum": ["fast", "slow"]},
@@ -64,9 +64,9 @@ fn a_schema_refuses_in_upstreams_words() {
         "port": {"x-kubernetes-int-or-string": true},
         "list": {"type": "array", "minItems": 1, "maxItems": 2, "items": {"type": "string"}},
         "set": {"type": "array", "x-kubernetes-list-type": "set", "items": {"type": "string"}}}});
-    let good = json!({"size": 2, "mode": "fast", "name": "abc", "port": "http", "list": ["a"]});
-    assert_eq!(said(&schema, good.clone(), None), [""; 0]);
-    for (field, value, wanted) in [
+    let valid = json!({"size": 2, "mode": "fast", "name": "abc", "port": "http", "list": ["a"]});
+    assert_eq!(errors_for(&schema, valid.clone(), None), [""; 0]);
+    for (field, value, expected) in [
         (
             "size",
             json!("2"),
@@ -111,28 +111,28 @@ fn a_schema_refuses_in_upstreams_words() {
         ),
         ("set", json!(["a", "a"]), "spec.set[1]: Duplicate value: \"a\""),
     ] {
-        let mut spec = good.clone();
+        let mut spec = valid.clone();
         spec[field] = value;
-        assert_eq!(said(&schema, spec.clone(), None), [wanted]);
-        // What was there before may stay.
-        assert_eq!(said(&schema, spec.clone(), Some(spec)), [""; 0], "{field}");
+        assert_eq!(errors_for(&schema, spec.clone(), None), [expected]);
+        // An unchanged invalid value is accepted.
+        assert_eq!(errors_for(&schema, spec.clone(), Some(spec)), [""; 0], "{field}");
     }
-    assert_eq!(said(&schema, json!({"size": 2}), None), ["spec.mode: Required value"]);
+    assert_eq!(errors_for(&schema, json!({"size": 2}), None), ["spec.mode: Required value"]);
 }
 
 #[test]
-fn of_several_schemas_one_must_fit() {
+fn one_of_requires_exactly_one_match() {
     let schema = json!({"type": "object", "properties": {"a": {"type": "string"}, "b": {"type": "string"}},
         "oneOf": [{"required": ["a"]}, {"required": ["b"]}]});
-    assert_eq!(said(&schema, json!({"a": "x"}), None), [""; 0]);
-    let both = said(&schema, json!({"a": "x", "b": "y"}), None);
-    let wanted = "<nil>: Invalid value: \"\": \"spec\" must validate one and only one schema (oneOf). Found 2 valid alternatives";
-    assert_eq!(both, [wanted]);
-    assert!(said(&schema, json!({}), None)[0].ends_with("(oneOf). Found none valid"));
+    assert_eq!(errors_for(&schema, json!({"a": "x"}), None), [""; 0]);
+    let both = errors_for(&schema, json!({"a": "x", "b": "y"}), None);
+    let expected = "<nil>: Invalid value: \"\": \"spec\" must validate one and only one schema (oneOf). Found 2 valid alternatives";
+    assert_eq!(both, [expected]);
+    assert!(errors_for(&schema, json!({}), None)[0].ends_with("(oneOf). Found none valid"));
 }
 
 #[test]
-fn rules_hold_for_a_part_and_its_past() {
+fn evaluates_rules_and_transition_rules() {
     let schema = json!({"type": "object",
         "x-kubernetes-validations": [
             {"rule": "self.least <= self.most", "message": "least must not exceed most"},
@@ -142,64 +142,65 @@ fn rules_hold_for_a_part_and_its_past() {
         "properties": {"least": {"type": "integer"}, "most": {"type": "integer"},
             "store-name": {"type": "string", "x-kubernetes-validations": [
                 {"rule": "self == oldSelf", "message": "is immutable"}]}}});
-    let spec = |least: i64, most: i64, name: &str| json!({"least": least, "most": most, "store-name": name});
-    assert_eq!(said(&schema, spec(1, 5, "a"), None), [""; 0]);
+    let spec =
+        |min: i64, max: i64, name: &str| json!({"least": min, "most": max, "store-name": name});
+    assert_eq!(errors_for(&schema, spec(1, 5, "a"), None), [""; 0]);
     assert_eq!(
-        said(&schema, spec(1, 0, "a"), None),
+        errors_for(&schema, spec(1, 0, "a"), None),
         ["spec: Invalid value: least must not exceed most"]
     );
     assert_eq!(
-        said(&schema, spec(1, 200, "a"), None),
+        errors_for(&schema, spec(1, 200, "a"), None),
         ["spec.most: Forbidden: at most 99, not 200"]
     );
-    assert_eq!(said(&schema, spec(2, 5, "a"), None), ["spec: Invalid value: begin with 1"]);
-    assert_eq!(said(&schema, spec(2, 5, "a"), Some(spec(1, 5, "a"))), [""; 0]);
-    let renamed = said(&schema, spec(1, 5, "b"), Some(spec(1, 5, "a")));
+    assert_eq!(errors_for(&schema, spec(2, 5, "a"), None), ["spec: Invalid value: begin with 1"]);
+    assert_eq!(errors_for(&schema, spec(2, 5, "a"), Some(spec(1, 5, "a"))), [""; 0]);
+    let renamed = errors_for(&schema, spec(1, 5, "b"), Some(spec(1, 5, "a")));
     assert_eq!(renamed, ["spec.store-name: Invalid value: \"b\": is immutable"]);
-    // What was wrong and has not changed may stay; a type that is wrong leaves the rules unasked.
-    assert_eq!(said(&schema, spec(5, 1, "a"), Some(spec(5, 1, "a"))), [""; 0]);
-    let odd = said(&schema, json!({"least": "x", "most": 1}), None);
-    assert_eq!(odd.len(), 2);
+    // An unchanged violation is accepted. A type error prevents the rules from running.
+    assert_eq!(errors_for(&schema, spec(5, 1, "a"), Some(spec(5, 1, "a"))), [""; 0]);
+    let errors = errors_for(&schema, json!({"least": "x", "most": 1}), None);
+    assert_eq!(errors.len(), 2);
     assert!(
-        odd[1].starts_with("<nil>: Invalid value: null: some validation rules were not checked")
+        errors[1].starts_with("<nil>: Invalid value: null: some validation rules were not checked")
     );
 }
 
 #[test]
-fn a_rule_has_a_limit_and_may_fail() {
+fn reports_rule_cost_limit_and_runtime_errors() {
     let schema = |rule: &str| {
         json!({"type": "object", "properties": {"a": {"type": "integer"}},
             "x-kubernetes-validations": [{"rule": rule}]})
     };
     let rule = "lists.range(9999).all(x, lists.range(9999).all(y, x == x))";
-    let found = said(&schema(rule), json!({"a": 1}), None);
+    let errors = errors_for(&schema(rule), json!({"a": 1}), None);
     assert!(
-        found[0].contains("actual cost limit exceeded': no further validation rules"),
-        "{found:?}"
+        errors[0].contains("actual cost limit exceeded': no further validation rules"),
+        "{errors:?}"
     );
-    let found = said(&schema("self.b > 1"), json!({"a": 1}), None);
+    let errors = errors_for(&schema("self.b > 1"), json!({"a": 1}), None);
     assert_eq!(
-        found,
+        errors,
         ["spec: Invalid value: \"object\": no such key: b evaluating rule: self.b > 1"]
     );
 }
 
 #[test]
-fn a_rule_that_nobody_can_read_is_refused_with_its_definition() {
-    let said = |rule: &str| {
+fn rejects_crd_with_a_rule_that_does_not_compile() {
+    let errors_for = |rule: &str| {
         let schema = json!({"type": "object", "x-kubernetes-validations": [{"rule": rule}],
             "properties": {"a": {"type": "integer"}, "b": {"type": "integer"}}});
         let mut errors = Vec::new();
-        check_schemas(&definition(&schema), &mut errors);
+        check_schemas(&crd_with_schema(&schema), &mut errors);
         errors.iter().map(ToString::to_string).collect::<Vec<_>>()
     };
-    assert_eq!(said("self.a > 1 && !has(oldSelf.b)"), [""; 0]);
+    assert_eq!(errors_for("self.a > 1 && !has(oldSelf.b)"), [""; 0]);
     let path = "spec.validation.openAPIV3Schema.properties[spec].x-kubernetes-validations[0].rule";
-    for (rule, wanted) in [
+    for (rule, expected) in [
         ("object.a > 1", "compilation failed: undeclared reference to 'object' (in container '')"),
         ("'a'", "cel expression must evaluate to a bool"),
     ] {
-        assert_eq!(said(rule), [format!("{path}: Invalid value: {rule:?}: {wanted}")]);
+        assert_eq!(errors_for(rule), [format!("{path}: Invalid value: {rule:?}: {expected}")]);
     }
-    assert!(said("self.a >")[0].contains("compilation failed"));
+    assert!(errors_for("self.a >")[0].contains("compilation failed"));
 }

@@ -5,64 +5,61 @@ use std::sync::Arc;
 use serde::{Deserialize, Serialize};
 
 use crate::api::kind_behavior::Describe;
-use crate::api::kind_metadata::{Facts, facts};
+use crate::api::kind_metadata::{KindMetadata, facts};
 use crate::api::meta::{ObjectMeta, Str, Time};
-use crate::api::name_syntax::label_key_faults;
+use crate::api::name_syntax::label_key_errors;
 use crate::api::printer_columns::Column;
 use crate::api::quantity::{Quantity, ResourceList};
 use crate::api::validation::FieldError;
 
-/// Bounds and defaults for what is made in a namespace.
+/// Resource limits and defaults for objects in a namespace.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
 pub struct LimitRange {
-    /// Its namespace is the one that it is for.
+    /// Standard object metadata.
     pub metadata: ObjectMeta,
-    /// The rules.
+    /// The limits to enforce.
     pub spec: LimitRangeSpec,
 }
 
-/// The rules of a LimitRange.
+/// The limits of a LimitRange.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
 pub struct LimitRangeSpec {
-    /// One for each sort of thing.
+    /// One entry for each type of object.
     pub limits: Vec<LimitRangeItem>,
 }
 
-/// The rules for one sort of thing.
+/// The limits for one type of object.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
 pub struct LimitRangeItem {
     /// `Container`, `Pod` or `PersistentVolumeClaim`.
     #[serde(rename = "type")]
     pub kind: Str,
-    /// The most of a resource.
+    /// The maximum of each resource.
     #[serde(skip_serializing_if = "ResourceList::is_empty")]
     pub max: ResourceList,
-    /// The least of a resource.
+    /// The minimum of each resource.
     #[serde(skip_serializing_if = "ResourceList::is_empty")]
     pub min: ResourceList,
-    /// The limit of containers that state none.
+    /// The default limits of containers.
     #[serde(skip_serializing_if = "ResourceList::is_empty")]
     pub default: ResourceList,
-    /// The request of containers that state none.
+    /// The default requests of containers.
     #[serde(skip_serializing_if = "ResourceList::is_empty")]
     pub default_request: ResourceList,
-    /// How many times the request a limit may be.
+    /// The maximum ratio of limit to request.
     #[serde(skip_serializing_if = "ResourceList::is_empty")]
     pub max_limit_request_ratio: ResourceList,
 }
 
-/// The type of rules for containers.
 pub(crate) const CONTAINER: &str = "Container";
-/// The type of rules for whole pods.
 pub(crate) const POD: &str = "Pod";
-/// The type of rules for claims.
 pub(crate) const CLAIM: &str = "PersistentVolumeClaim";
 
 impl Describe for LimitRange {
-    const FACTS: Facts = facts!(
+    const FACTS: KindMetadata = facts!(
         LimitRange,
         "limitranges",
         ["limits"],
@@ -74,24 +71,24 @@ impl Describe for LimitRange {
     );
     const COLUMNS: &'static [Column<Self>] = &[
         Column::NAME,
-        Column::new("Created At", |it, _| {
-            it.metadata.creation_timestamp.map_or_else(String::new, Time::rfc3339)
+        Column::new("Created At", |range, _| {
+            range.metadata.creation_timestamp.map_or_else(String::new, Time::rfc3339)
         }),
     ];
 
     fn complete(this: &mut Arc<Self>) {
-        if this.spec.limits.iter().any(|item| *item != item.completed()) {
+        if this.spec.limits.iter().any(|item| *item != item.with_defaults()) {
             let limits = &mut Arc::make_mut(this).spec.limits;
-            *limits = limits.iter().map(LimitRangeItem::completed).collect();
+            *limits = limits.iter().map(LimitRangeItem::with_defaults).collect();
         }
     }
 
     fn check(&self, errors: &mut Vec<FieldError>) {
         let limits = &self.spec.limits;
-        for (place, item) in limits.iter().enumerate() {
-            let path = format!("spec.limits[{place}]");
+        for (index, item) in limits.iter().enumerate() {
+            let path = format!("spec.limits[{index}]");
             check_type(&item.kind, &format!("{path}.type"), errors);
-            if limits[..place].iter().any(|other| other.kind == item.kind) {
+            if limits[..index].iter().any(|other| other.kind == item.kind) {
                 errors.push(FieldError::duplicate(format!("{path}.type"), &item.kind));
             }
             item.check(&path, errors);
@@ -100,16 +97,16 @@ impl Describe for LimitRange {
 }
 
 impl LimitRangeItem {
-    /// With the defaults that follow from the bounds.
+    /// Returns a copy with the defaults derived from `min` and `max`.
     ///
     /// Source: kubernetes/kubernetes:pkg/apis/core/v1/defaults.go, `SetDefaults_LimitRangeItem`.
-    fn completed(&self) -> Self {
+    fn with_defaults(&self) -> Self {
         let mut item = self.clone();
         if item.kind == CONTAINER {
-            fill(&mut item.default, &self.max);
+            insert_missing(&mut item.default, &self.max);
             let limits = item.default.clone();
-            fill(&mut item.default_request, &limits);
-            fill(&mut item.default_request, &self.min);
+            insert_missing(&mut item.default_request, &limits);
+            insert_missing(&mut item.default_request, &self.min);
         }
         item
     }
@@ -121,8 +118,8 @@ impl LimitRangeItem {
                 [("default", &self.default), ("defaultRequest", &self.default_request)]
             {
                 if !list.is_empty() {
-                    let why = format!("may not be specified when `type` is '{POD}'");
-                    errors.push(FieldError::forbidden(format!("{path}.{field}"), &why));
+                    let detail = format!("may not be specified when `type` is '{POD}'");
+                    errors.push(FieldError::forbidden(format!("{path}.{field}"), &detail));
                 }
             }
         }
@@ -130,11 +127,11 @@ impl LimitRangeItem {
             && !self.min.contains_key("storage")
             && !self.max.contains_key("storage")
         {
-            let why =
+            let detail =
                 "either minimum or maximum storage value is required, but neither was provided";
-            errors.push(FieldError::required(format!("{path}.limits"), why));
+            errors.push(FieldError::required(format!("{path}.limits"), detail));
         }
-        let ordered: [(&str, &str, Side<'_>, Side<'_>); 6] = [
+        let ordered: [(&str, &str, NamedResources<'_>, NamedResources<'_>); 6] = [
             ("min", "low", ("min", &self.min), ("max", &self.max)),
             (
                 "defaultRequest",
@@ -157,21 +154,21 @@ impl LimitRangeItem {
             ("default", "low", ("min", &self.min), ("default", &self.default)),
             ("default", "high", ("default", &self.default), ("max", &self.max)),
         ];
-        for (field, shown, (low_name, low), (high_name, high)) in ordered {
-            for (name, least) in low {
-                let Some(most) = high.get(name).filter(|most| least > *most) else { continue };
-                let value = if shown == "low" { least } else { most };
-                let why =
-                    format!("{low_name} value {least} is greater than {high_name} value {most}");
+        for (field, reported, (low_name, low), (high_name, high)) in ordered {
+            for (name, min) in low {
+                let Some(max) = high.get(name).filter(|max| min > *max) else { continue };
+                let value = if reported == "low" { min } else { max };
+                let detail =
+                    format!("{low_name} value {min} is greater than {high_name} value {max}");
                 let path = format!("{path}.{field}[{name}]");
-                errors.push(FieldError::invalid_text(path, &value.to_string(), &why));
+                errors.push(FieldError::invalid_text(path, &value.to_string(), &detail));
             }
         }
         for (name, ratio) in &self.max_limit_request_ratio {
             if *ratio < Quantity::from_milli(1_000) {
                 let path = format!("{path}.maxLimitRequestRatio[{name}]");
-                let why = format!("ratio {ratio} is less than 1");
-                errors.push(FieldError::invalid_text(path, &ratio.to_string(), &why));
+                let detail = format!("ratio {ratio} is less than 1");
+                errors.push(FieldError::invalid_text(path, &ratio.to_string(), &detail));
             }
             self.check_ratio((name, *ratio), path, errors);
         }
@@ -179,7 +176,7 @@ impl LimitRangeItem {
 }
 
 impl LimitRangeItem {
-    /// A limit can be no more times its request than the bounds allow.
+    /// The ratio may not exceed `max / min`.
     fn check_ratio(
         &self,
         (name, ratio): (&str, Quantity),
@@ -189,30 +186,29 @@ impl LimitRangeItem {
         let (Some(min), Some(max)) = (self.min.get(name), self.max.get(name)) else { return };
         #[expect(clippy::cast_precision_loss, reason = "upstream divides floating numbers, too")]
         let as_float = |amount: Quantity| amount.milli_value() as f64;
-        let most = as_float(*max) / as_float(*min);
-        if as_float(ratio) / 1_000.0 > most {
+        let max_ratio = as_float(*max) / as_float(*min);
+        if as_float(ratio) / 1_000.0 > max_ratio {
             let path = format!("{path}.maxLimitRequestRatio[{name}]");
-            let why = format!("ratio {ratio} is greater than max/min = {most:.6}");
-            errors.push(FieldError::invalid_text(path, &ratio.to_string(), &why));
+            let detail = format!("ratio {ratio} is greater than max/min = {max_ratio:.6}");
+            errors.push(FieldError::invalid_text(path, &ratio.to_string(), &detail));
         }
     }
 }
 
-/// A list of amounts, and what messages call it.
-type Side<'a> = (&'a str, &'a ResourceList);
+/// A resource list and its name in error messages.
+type NamedResources<'a> = (&'a str, &'a ResourceList);
 
 /// Source: kubernetes/kubernetes:pkg/apis/core/validation/validation.go `validateLimitRangeTypeName`.
 fn check_type(kind: &str, path: &str, errors: &mut Vec<FieldError>) {
-    let faults = label_key_faults(kind);
-    errors.extend(faults.iter().map(|why| FieldError::invalid_text(path, kind, why)));
-    if faults.is_empty() && !kind.contains('/') && ![POD, CONTAINER, CLAIM].contains(&kind) {
-        let why = "must be a standard limit type or fully qualified";
-        errors.push(FieldError::invalid_text(path, kind, why));
+    let details = label_key_errors(kind);
+    errors.extend(details.iter().map(|detail| FieldError::invalid_text(path, kind, detail)));
+    if details.is_empty() && !kind.contains('/') && ![POD, CONTAINER, CLAIM].contains(&kind) {
+        let detail = "must be a standard limit type or fully qualified";
+        errors.push(FieldError::invalid_text(path, kind, detail));
     }
 }
 
-/// Takes over what is missing.
-fn fill(list: &mut ResourceList, from: &ResourceList) {
+fn insert_missing(list: &mut ResourceList, from: &ResourceList) {
     for (name, amount) in from {
         list.entry(name.clone()).or_insert(*amount);
     }
@@ -223,7 +219,7 @@ mod tests {
     use crate::api::{Kind, Object};
     use serde_json::json;
 
-    fn range(item: serde_json::Value) -> Object {
+    fn limit_range(item: serde_json::Value) -> Object {
         let spec = json!({"metadata": {"name": "r"}, "spec": {"limits": [item]}});
         let mut object = Object::from_json(Kind::LimitRange, spec).expect("a range");
         object.complete();
@@ -231,29 +227,31 @@ mod tests {
     }
 
     #[test]
-    fn the_bounds_are_defaults_where_none_are_stated() {
-        let object =
-            range(json!({"type": "Container", "max": {"cpu": "2"}, "min": {"memory": "1Gi"}}));
+    fn defaults_are_derived_from_min_and_max() {
+        let object = limit_range(
+            json!({"type": "Container", "max": {"cpu": "2"}, "min": {"memory": "1Gi"}}),
+        );
         let item = &object.to_json()["spec"]["limits"][0];
         assert_eq!(item["default"], json!({"cpu": "2"}));
         assert_eq!(item["defaultRequest"], json!({"cpu": "2", "memory": "1Gi"}));
     }
 
     #[test]
-    fn bounds_that_contradict_each_other_are_refused() {
-        let wrong = |item| {
+    fn rejects_inconsistent_limits() {
+        let first_error = |item| {
             let mut errors = Vec::new();
-            range(item).check(&mut errors);
+            limit_range(item).check(&mut errors);
             errors.first().map(ToString::to_string)
         };
-        assert_eq!(wrong(json!({"type": "Container", "max": {"cpu": "1"}})), None);
+        assert_eq!(first_error(json!({"type": "Container", "max": {"cpu": "1"}})), None);
         assert_eq!(
-            wrong(json!({"type": "Pod", "max": {"cpu": "1"}, "min": {"cpu": "2"}})).as_deref(),
+            first_error(json!({"type": "Pod", "max": {"cpu": "1"}, "min": {"cpu": "2"}}))
+                .as_deref(),
             Some(
                 "spec.limits[0].min[cpu]: Invalid value: \"2\": min value 2 is greater than max value 1"
             )
         );
-        assert!(wrong(json!({"type": "Pod", "default": {"cpu": "1"}})).is_some());
-        assert!(wrong(json!({"type": "PersistentVolumeClaim"})).is_some());
+        assert!(first_error(json!({"type": "Pod", "default": {"cpu": "1"}})).is_some());
+        assert!(first_error(json!({"type": "PersistentVolumeClaim"})).is_some());
     }
 }

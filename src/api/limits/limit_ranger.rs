@@ -9,48 +9,48 @@ use crate::api::limit_range::{CLAIM, CONTAINER, POD};
 use crate::api::pod::Container;
 use crate::api::{LimitRange, Object, Pod, PodSpec, Quantity, ResourceList, Str};
 
-/// The annotation that tells what was filled in.
+/// The annotation that records which defaults were applied.
 const ANNOTATION: Str = arcstr::literal!("kubernetes.io/limit-ranger");
 
-/// What something asks for and may use.
-struct Asks<'a> {
+struct RequestsAndLimits<'a> {
     requests: &'a ResourceList,
-    /// None: it has no limits by its nature, as a claim.
+    /// `None` for objects that cannot have limits, such as claims.
     limits: Option<&'a ResourceList>,
 }
 
 impl LimitRange {
-    /// Gives the containers of a pod the requests and limits that they do not state.
+    /// Applies the default requests and limits to a pod's containers.
     pub fn complete_pod(&self, pod: &mut Arc<Pod>) {
         let (mut requests, mut limits) = (ResourceList::new(), ResourceList::new());
         for item in self.spec.limits.iter().filter(|item| item.kind == CONTAINER) {
             requests.extend(item.default_request.clone());
             limits.extend(item.default.clone());
         }
-        let lacks = |container: &Container| {
-            let own = &container.resources;
-            requests.keys().any(|name| !own.requests.contains_key(name))
-                || limits.keys().any(|name| !own.limits.contains_key(name))
+        let needs_defaults = |container: &Container| {
+            let resources = &container.resources;
+            requests.keys().any(|name| !resources.requests.contains_key(name))
+                || limits.keys().any(|name| !resources.limits.contains_key(name))
         };
         let spec = &pod.spec;
-        if !spec.containers.iter().chain(&*spec.init_containers).any(lacks) {
+        if !spec.containers.iter().chain(&*spec.init_containers).any(needs_defaults) {
             return;
         }
         let pod = Arc::make_mut(pod);
-        let mut said = Vec::new();
+        let mut notes = Vec::new();
         let spec: &mut PodSpec = &mut pod.spec;
-        for (what, list) in
+        for (role, list) in
             [("container", &mut spec.containers), ("init container", &mut spec.init_containers)]
         {
             for container in Arc::make_mut(list) {
-                let own = &mut container.resources;
-                for (sort, own, defaults) in
-                    [("request", &mut own.requests, &requests), ("limit", &mut own.limits, &limits)]
-                {
-                    let set = fill(own, defaults);
+                let resources = &mut container.resources;
+                for (kind, amounts, defaults) in [
+                    ("request", &mut resources.requests, &requests),
+                    ("limit", &mut resources.limits, &limits),
+                ] {
+                    let set = insert_missing(amounts, defaults);
                     if !set.is_empty() {
-                        said.push(format!(
-                            "{} {sort} for {what} {}",
+                        notes.push(format!(
+                            "{} {kind} for {role} {}",
                             set.join(", "),
                             container.name
                         ));
@@ -58,118 +58,135 @@ impl LimitRange {
                 }
             }
         }
-        let text = format!("LimitRanger plugin set: {}", said.join("; "));
+        let text = format!("LimitRanger plugin set: {}", notes.join("; "));
         pod.metadata.annotations = pod.metadata.annotations.with(ANNOTATION, text);
         pod.status.qos_class = Some(pod.spec.qos_class());
     }
 
-    /// Why an object may not be made; none: nothing is against it.
+    /// Returns the reason to reject an object, or `None` if it is within the limits.
     #[must_use]
     pub fn refusal(&self, object: &Object) -> Option<String> {
-        let mut why = Vec::new();
+        let mut violations = Vec::new();
         for item in &self.spec.limits {
-            let mut check = |asks: &Asks<'_>| {
-                why.extend(
-                    item.min
-                        .iter()
-                        .filter_map(|(name, least)| below(&item.kind, (name, least), asks)),
-                );
-                why.extend(
-                    item.max
-                        .iter()
-                        .filter_map(|(name, most)| above(&item.kind, (name, most), asks)),
-                );
-                why.extend(
-                    item.max_limit_request_ratio
-                        .iter()
-                        .filter_map(|(name, most)| stretched(&item.kind, (name, most), asks)),
-                );
-            };
+            let mut check =
+                |usage: &RequestsAndLimits<'_>| {
+                    violations.extend(
+                        item.min.iter().filter_map(|(name, min)| {
+                            min_constraint(&item.kind, (name, min), usage)
+                        }),
+                    );
+                    violations.extend(
+                        item.max.iter().filter_map(|(name, max)| {
+                            max_constraint(&item.kind, (name, max), usage)
+                        }),
+                    );
+                    violations.extend(item.max_limit_request_ratio.iter().filter_map(
+                        |(name, max)| ratio_constraint(&item.kind, (name, max), usage),
+                    ));
+                };
             match (item.kind.as_str(), object) {
                 (CONTAINER, Object::Pod(pod)) => {
                     for container in pod.spec.containers.iter().chain(&*pod.spec.init_containers) {
-                        let own = &container.resources;
-                        check(&Asks { requests: &own.requests, limits: Some(&own.limits) });
+                        let resources = &container.resources;
+                        check(&RequestsAndLimits {
+                            requests: &resources.requests,
+                            limits: Some(&resources.limits),
+                        });
                     }
                 }
                 (POD, Object::Pod(pod)) => {
-                    // The bounds are for what the containers do; running them costs extra.
+                    // Pod overhead does not count towards the limits.
                     // Source: admission.go `podRequests`, `podLimits`.
                     let mut spec = PodSpec::clone(&pod.spec);
                     spec.overhead = ResourceList::new();
                     let (requests, limits) = (spec.requests(), spec.limits());
-                    check(&Asks { requests: &requests, limits: Some(&limits) });
+                    check(&RequestsAndLimits { requests: &requests, limits: Some(&limits) });
                 }
                 (CLAIM, Object::PersistentVolumeClaim(claim)) => {
-                    check(&Asks { requests: &claim.spec.resources.requests, limits: None });
+                    check(&RequestsAndLimits {
+                        requests: &claim.spec.resources.requests,
+                        limits: None,
+                    });
                 }
                 _ => {}
             }
         }
-        let mut seen: Vec<String> = Vec::new();
-        why.into_iter().for_each(|text| {
-            if !seen.contains(&text) {
-                seen.push(text)
+        let mut unique: Vec<String> = Vec::new();
+        violations.into_iter().for_each(|text| {
+            if !unique.contains(&text) {
+                unique.push(text)
             }
         });
-        match seen.as_slice() {
+        match unique.as_slice() {
             [] => None,
-            [one] => Some(one.clone()),
+            [only] => Some(only.clone()),
             many => Some(format!("[{}]", many.join(", "))),
         }
     }
 }
 
-/// Takes over what is missing; its names.
-fn fill(own: &mut ResourceList, defaults: &ResourceList) -> Vec<Str> {
+/// Inserts the missing defaults and returns their names.
+fn insert_missing(amounts: &mut ResourceList, defaults: &ResourceList) -> Vec<Str> {
     let missing: Vec<Str> =
-        defaults.keys().filter(|name| !own.contains_key(*name)).cloned().collect();
-    own.extend(missing.iter().map(|name| (name.clone(), defaults[name])));
+        defaults.keys().filter(|name| !amounts.contains_key(*name)).cloned().collect();
+    amounts.extend(missing.iter().map(|name| (name.clone(), defaults[name])));
     missing
 }
 
-fn below(kind: &str, (name, least): (&Str, &Quantity), asks: &Asks<'_>) -> Option<String> {
-    let bound = format!("minimum {name} usage per {kind} is {least}");
-    let limit = asks.limits.and_then(|limits| limits.get(name));
-    match (asks.requests.get(name), limit) {
+fn min_constraint(
+    kind: &str,
+    (name, min): (&Str, &Quantity),
+    usage: &RequestsAndLimits<'_>,
+) -> Option<String> {
+    let bound = format!("minimum {name} usage per {kind} is {min}");
+    let limit = usage.limits.and_then(|limits| limits.get(name));
+    match (usage.requests.get(name), limit) {
         (None, _) => Some(format!("{bound}.  No request is specified")),
-        (Some(request), _) if request < least => Some(format!("{bound}, but request is {request}")),
-        (Some(_), Some(limit)) if limit < least => Some(format!("{bound}, but limit is {limit}")),
+        (Some(request), _) if request < min => Some(format!("{bound}, but request is {request}")),
+        (Some(_), Some(limit)) if limit < min => Some(format!("{bound}, but limit is {limit}")),
         (Some(_), Some(_) | None) => None,
     }
 }
 
-fn above(kind: &str, (name, most): (&Str, &Quantity), asks: &Asks<'_>) -> Option<String> {
-    let bound = format!("maximum {name} usage per {kind} is {most}");
-    let request = asks.requests.get(name);
-    if let Some(limits) = asks.limits {
+fn max_constraint(
+    kind: &str,
+    (name, max): (&Str, &Quantity),
+    usage: &RequestsAndLimits<'_>,
+) -> Option<String> {
+    let bound = format!("maximum {name} usage per {kind} is {max}");
+    let request = usage.requests.get(name);
+    if let Some(limits) = usage.limits {
         match limits.get(name) {
             None => return Some(format!("{bound}.  No limit is specified")),
-            Some(limit) if limit > most => return Some(format!("{bound}, but limit is {limit}")),
+            Some(limit) if limit > max => return Some(format!("{bound}, but limit is {limit}")),
             Some(_) => {}
         }
     } else if request.is_none() {
         return Some(format!("{bound}.  No request is specified"));
     }
-    let request = request.filter(|request| *request > most)?;
+    let request = request.filter(|request| *request > max)?;
     Some(format!("{bound}, but request is {request}"))
 }
 
-/// What has no limits by its nature has no ratio either.
+/// The ratio does not apply to objects that cannot have limits.
 ///
 /// Source: admission.go `PersistentVolumeClaimValidateLimitFunc`.
-fn stretched(kind: &str, (name, most): (&Str, &Quantity), asks: &Asks<'_>) -> Option<String> {
-    let limits = asks.limits?;
-    let bound = format!("{name} max limit to request ratio per {kind} is {most}");
-    let stated = |list: &ResourceList| list.get(name).filter(|amount| amount.nano > 0).copied();
-    let Some(request) = stated(asks.requests) else {
+fn ratio_constraint(
+    kind: &str,
+    (name, max): (&Str, &Quantity),
+    usage: &RequestsAndLimits<'_>,
+) -> Option<String> {
+    let limits = usage.limits?;
+    let bound = format!("{name} max limit to request ratio per {kind} is {max}");
+    let positive = |list: &ResourceList| list.get(name).filter(|amount| amount.nano > 0).copied();
+    let Some(request) = positive(usage.requests) else {
         return Some(format!("{bound}, but no request is specified or request is 0"));
     };
-    let Some(limit) = stated(limits) else {
+    let Some(limit) = positive(limits) else {
         return Some(format!("{bound}, but no limit is specified or limit is 0"));
     };
     let (limit, request) = (limit.milli_value(), request.milli_value());
-    let allowed = i128::from(request) * i128::from(most.milli_value());
+    let allowed = i128::from(request) * i128::from(max.milli_value());
     if i128::from(limit) * 1_000 <= allowed {
         return None;
     }
@@ -184,7 +201,7 @@ mod tests {
     use crate::api::{Kind, Resource};
     use serde_json::{Value, json};
 
-    fn range(item: Value) -> Arc<LimitRange> {
+    fn limit_range(item: Value) -> Arc<LimitRange> {
         let json = json!({"metadata": {"name": "r"}, "spec": {"limits": [item]}});
         let mut object = Object::from_json(Kind::LimitRange, json).expect("a range");
         object.complete();
@@ -198,19 +215,19 @@ mod tests {
     }
 
     #[test]
-    fn a_container_gets_what_it_does_not_state() {
-        let range = range(json!({"type": "Container", "default": {"memory": "512Mi"},
+    fn applies_default_requests_and_limits() {
+        let range = limit_range(json!({"type": "Container", "default": {"memory": "512Mi"},
             "defaultRequest": {"memory": "256Mi"}}));
-        let mut bare = pod(&json!({}));
-        range.complete_pod(&mut bare);
-        let own = &bare.spec.containers[0].resources;
+        let mut empty = pod(&json!({}));
+        range.complete_pod(&mut empty);
+        let resources = &empty.spec.containers[0].resources;
         assert_eq!(
-            (own.requests["memory"].to_string(), own.limits["memory"].to_string()),
+            (resources.requests["memory"].to_string(), resources.limits["memory"].to_string()),
             ("256Mi".into(), "512Mi".into())
         );
-        let said = bare.metadata.annotations.get(&ANNOTATION).map(Str::as_str);
+        let annotation = empty.metadata.annotations.get(&ANNOTATION).map(Str::as_str);
         assert_eq!(
-            said,
+            annotation,
             Some(
                 "LimitRanger plugin set: memory request for container main; memory limit for container main"
             )
@@ -222,10 +239,10 @@ mod tests {
     }
 
     #[test]
-    fn what_lies_outside_the_bounds_is_refused_in_kubernetes_words() {
+    fn rejects_out_of_range_pods_with_upstream_messages() {
         let check = |item: Value, resources: Value, want: Option<&str>| {
             let object = pod(&resources).into();
-            assert_eq!(range(item).refusal(&object).as_deref(), want);
+            assert_eq!(limit_range(item).refusal(&object).as_deref(), want);
         };
         let between = json!({"type": "Container", "min": {"cpu": "200m"}, "max": {"cpu": "800m"}});
         let cpu = |request: &str, limit: &str| json!({"requests": {"cpu": request}, "limits": {"cpu": limit}});
@@ -257,12 +274,12 @@ mod tests {
     }
 
     #[test]
-    fn a_claim_asks_for_neither_too_much_nor_too_little() {
+    fn claim_storage_must_be_within_range() {
         let claim = |storage: &str| {
             let json = json!({"spec": {"resources": {"requests": {"storage": storage}}}});
             Object::from_json(Kind::PersistentVolumeClaim, json).expect("a claim")
         };
-        let range = range(
+        let range = limit_range(
             json!({"type": "PersistentVolumeClaim", "min": {"storage": "1Gi"}, "max": {"storage": "2Gi"}}),
         );
         assert_eq!(range.refusal(&claim("2Gi")), None);

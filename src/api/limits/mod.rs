@@ -1,4 +1,4 @@
-//! Limits on what workloads may use or lose: quotas, LimitRanges, budgets and priorities.
+//! ResourceQuota, LimitRange, PodDisruptionBudget and PriorityClass.
 
 pub mod limit_range;
 pub(super) mod limit_ranger;

@@ -1,6 +1,6 @@
 //! PodDisruptionBudget: limits how many pods voluntary disruptions may take down at once.
 //!
-//! It binds those who ask politely, by the eviction API; a deletion and a crash do not ask.
+//! It applies only to the eviction API, not to deletions or crashes.
 
 use crate::kernel::OrderedMap;
 
@@ -9,48 +9,48 @@ use serde::{Deserialize, Serialize};
 use crate::api::conditions::Condition;
 use crate::api::intstr::IntOrString;
 use crate::api::kind_behavior::{Describe, status_with_conditions};
-use crate::api::kind_metadata::{Facts, facts};
+use crate::api::kind_metadata::{KindMetadata, facts};
 use crate::api::labels::LabelSelector;
 use crate::api::meta::{ObjectMeta, Str, Time};
 use crate::api::printer_columns::Column;
 use crate::api::validation::{FieldError, workloads};
 use crate::api::{Conditions, Pod};
 
-/// Condition: whether a pod may be evicted now.
+/// The condition type for whether a pod can be evicted now.
 /// Source: kubernetes/api:policy/v1/types.go, `DisruptionAllowedCondition`.
 pub const DISRUPTION_ALLOWED: Str = arcstr::literal!("DisruptionAllowed");
-/// Its reason when the controller could not count.
+/// The condition's reason when the controller failed to compute the status.
 /// Source: as above, `SyncFailedReason`.
 pub const SYNC_FAILED: Str = arcstr::literal!("SyncFailed");
 
-/// Lets unhealthy pods go whatever the budget says.
+/// Allows evicting unhealthy pods regardless of the budget.
 pub const ALWAYS_ALLOW: &str = "AlwaysAllow";
-/// The default: unhealthy pods may go while enough others are healthy.
+/// The default: unhealthy pods can be evicted only while enough others are healthy.
 const IF_HEALTHY_BUDGET: &str = "IfHealthyBudget";
 
-/// How many pods may be missing on purpose at once.
+/// Limits the number of pods that are voluntarily disrupted at once.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
 pub struct PodDisruptionBudget {
-    /// Name.
+    /// Standard object metadata.
     pub metadata: ObjectMeta,
-    /// What is wanted.
+    /// The desired state.
     pub spec: PodDisruptionBudgetSpec,
-    /// What was counted.
+    /// The observed state.
     pub status: PodDisruptionBudgetStatus,
 }
 
-/// The wanted state of a budget.
+/// The desired state of a PodDisruptionBudget.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
 pub struct PodDisruptionBudgetSpec {
-    /// So many pods stay healthy; percentages round up.
+    /// The minimum number of healthy pods. Percentages round up.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub min_available: Option<IntOrString>,
-    /// Which pods it is for; missing means none, empty means all of the namespace.
+    /// Selects the covered pods. Unset selects none; empty selects all in the namespace.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub selector: Option<LabelSelector>,
-    /// At most so many are missing; percentages round up.
+    /// The maximum number of unavailable pods. Percentages round up.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub max_unavailable: Option<IntOrString>,
     /// `IfHealthyBudget` (default) or `AlwaysAllow`.
@@ -58,37 +58,41 @@ pub struct PodDisruptionBudgetSpec {
     pub unhealthy_pod_eviction_policy: Option<Str>,
 }
 
-/// What the disruption controller counted, and what evictions have used up since.
+/// The status computed by the disruption controller and updated by evictions.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
 pub struct PodDisruptionBudgetStatus {
-    /// The generation these numbers belong to.
+    /// The generation last observed by the controller.
     pub observed_generation: i64,
-    /// Pods whose eviction was allowed and that are not seen to go yet, with the time.
+    /// The eviction times of pods whose deletion has not been observed yet.
     #[serde(skip_serializing_if = "OrderedMap::is_empty")]
     pub disrupted_pods: OrderedMap<Str, Time>,
     /// How many pods may be evicted now.
     pub disruptions_allowed: i32,
-    /// Healthy pods.
+    /// The number of healthy pods.
     pub current_healthy: i32,
-    /// How many must be healthy.
+    /// The minimum number of healthy pods.
     pub desired_healthy: i32,
-    /// How many pods there should be.
+    /// The expected total number of pods.
     pub expected_pods: i32,
-    /// Whether a pod may be evicted.
+    /// The `DisruptionAllowed` condition.
     #[serde(skip_serializing_if = "Conditions::is_empty")]
     pub conditions: Conditions,
 }
 
 impl PodDisruptionBudget {
-    /// Whether it is for `pod`.
+    /// Whether the budget covers `pod`.
     #[must_use]
     pub fn selects(&self, pod: &Pod) -> bool {
         self.metadata.namespace == pod.metadata.namespace
-            && self.spec.selector.as_ref().is_some_and(|own| own.matches(&pod.metadata.labels))
+            && self
+                .spec
+                .selector
+                .as_ref()
+                .is_some_and(|selector| selector.matches(&pod.metadata.labels))
     }
 
-    /// Brings the condition in line with the number of allowed disruptions.
+    /// Updates the `DisruptionAllowed` condition from `disruptions_allowed`.
     ///
     /// Source: kubernetes/component-helpers:apps/poddisruptionbudget/helpers.go,
     /// `UpdateDisruptionAllowedCondition`.
@@ -104,13 +108,12 @@ impl PodDisruptionBudget {
     }
 }
 
-/// A bound as kubectl lists it.
-fn bound(bound: Option<&IntOrString>) -> String {
+fn format_bound(bound: Option<&IntOrString>) -> String {
     bound.map_or_else(|| "N/A".to_owned(), ToString::to_string)
 }
 
 impl Describe for PodDisruptionBudget {
-    const FACTS: Facts = facts!(
+    const FACTS: KindMetadata = facts!(
         PodDisruptionBudget,
         "poddisruptionbudgets",
         ["pdb"],
@@ -124,9 +127,9 @@ impl Describe for PodDisruptionBudget {
     status_with_conditions!();
     const COLUMNS: &'static [Column<Self>] = &[
         Column::NAME,
-        Column::new("Min Available", |it, _| bound(it.spec.min_available.as_ref())),
-        Column::new("Max Unavailable", |it, _| bound(it.spec.max_unavailable.as_ref())),
-        Column::new("Allowed Disruptions", |it, _| it.status.disruptions_allowed.to_string()),
+        Column::new("Min Available", |pdb, _| format_bound(pdb.spec.min_available.as_ref())),
+        Column::new("Max Unavailable", |pdb, _| format_bound(pdb.spec.max_unavailable.as_ref())),
+        Column::new("Allowed Disruptions", |pdb, _| pdb.status.disruptions_allowed.to_string()),
         Column::AGE,
     ];
 
@@ -143,18 +146,18 @@ impl Describe for PodDisruptionBudget {
     fn check(&self, errors: &mut Vec<FieldError>) {
         let spec = &self.spec;
         if spec.min_available.is_some() && spec.max_unavailable.is_some() {
-            let why = "minAvailable and maxUnavailable cannot be both set";
-            errors.push(FieldError::invalid("spec", "", why));
+            let detail = "minAvailable and maxUnavailable cannot be both set";
+            errors.push(FieldError::invalid("spec", "", detail));
         }
-        for (field, part) in
+        for (field, value) in
             [("minAvailable", &spec.min_available), ("maxUnavailable", &spec.max_unavailable)]
         {
             let path = format!("spec.{field}");
-            let Some(part) = part else { continue };
-            workloads::check_part(part, &path, errors);
-            if matches!(part, IntOrString::String(_)) && part.scaled(100, true) > Ok(100) {
-                let why = "must not be greater than 100%";
-                errors.push(FieldError::invalid_text(path, &part.to_string(), why));
+            let Some(value) = value else { continue };
+            workloads::check_int_or_percent(value, &path, errors);
+            if matches!(value, IntOrString::String(_)) && value.scaled(100, true) > Ok(100) {
+                let detail = "must not be greater than 100%";
+                errors.push(FieldError::invalid_text(path, &value.to_string(), detail));
             }
         }
         let policies = [ALWAYS_ALLOW, IF_HEALTHY_BUDGET];
@@ -173,8 +176,8 @@ mod tests {
     use serde_json::json;
 
     #[test]
-    fn a_budget_names_one_bound_and_at_most_all_pods() {
-        let wrong = |spec: serde_json::Value| {
+    fn validates_bounds_and_eviction_policy() {
+        let error_count = |spec: serde_json::Value| {
             let json = json!({"metadata": {"name": "web"}, "spec": spec});
             let mut errors = Vec::new();
             Object::from_json(Kind::PodDisruptionBudget, json)
@@ -182,11 +185,11 @@ mod tests {
                 .check(&mut errors);
             errors.len()
         };
-        assert_eq!(wrong(json!({"minAvailable": "100%"})), 0);
-        assert_eq!(wrong(json!({"minAvailable": 1, "maxUnavailable": 1})), 1);
-        assert_eq!(wrong(json!({"maxUnavailable": "101%"})), 1);
-        assert_eq!(wrong(json!({"maxUnavailable": -1})), 1);
-        assert_eq!(wrong(json!({"unhealthyPodEvictionPolicy": "Never"})), 1);
+        assert_eq!(error_count(json!({"minAvailable": "100%"})), 0);
+        assert_eq!(error_count(json!({"minAvailable": 1, "maxUnavailable": 1})), 1);
+        assert_eq!(error_count(json!({"maxUnavailable": "101%"})), 1);
+        assert_eq!(error_count(json!({"maxUnavailable": -1})), 1);
+        assert_eq!(error_count(json!({"unhealthyPodEvictionPolicy": "Never"})), 1);
     }
 
     #[test]

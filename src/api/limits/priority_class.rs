@@ -3,28 +3,28 @@
 use serde::{Deserialize, Serialize};
 
 use crate::api::kind_behavior::Describe;
-use crate::api::kind_metadata::{Facts, facts};
+use crate::api::kind_metadata::{KindMetadata, facts};
 use crate::api::meta::{ObjectMeta, Str};
 use crate::api::pod::Pod;
 use crate::api::printer_columns::Column;
 use crate::api::validation::FieldError;
 
-/// Largest value that people may choose; those above belong to the system.
+/// The highest priority that users can set. Higher values are reserved for the system.
 /// Source: kubernetes/kubernetes:pkg/apis/scheduling/types.go, `HighestUserDefinablePriority`.
 pub const HIGHEST_USER_DEFINABLE_PRIORITY: i32 = 1_000_000_000;
 
-/// Names with this beginning belong to the system.
+/// The name prefix reserved for system classes.
 const SYSTEM_PREFIX: &str = "system-";
 
-/// A name for how important pods are.
+/// Maps a name to a pod priority.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
 pub struct PriorityClass {
-    /// The name that pods carry in `priorityClassName`.
+    /// Pods refer to the object's name in `priorityClassName`.
     pub metadata: ObjectMeta,
-    /// The number that such pods get; higher is more important.
+    /// The priority of pods in this class. Higher is more important.
     pub value: i32,
-    /// Whether pods that name no class get this one.
+    /// Whether this is the default for pods without a class.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub global_default: bool,
     /// `PreemptLowerPriority` or `Never`; empty means the former.
@@ -33,7 +33,7 @@ pub struct PriorityClass {
 }
 
 impl Describe for PriorityClass {
-    const FACTS: Facts = facts!(
+    const FACTS: KindMetadata = facts!(
         PriorityClass,
         "priorityclasses",
         ["pc"],
@@ -45,11 +45,11 @@ impl Describe for PriorityClass {
     );
     const COLUMNS: &'static [Column<Self>] = &[
         Column::NAME,
-        Column::new("Value", |it, _| it.value.to_string()),
-        Column::new("Global-Default", |it, _| it.global_default.to_string()),
+        Column::new("Value", |class, _| class.value.to_string()),
+        Column::new("Global-Default", |class, _| class.global_default.to_string()),
         Column::AGE,
-        Column::new("PreemptionPolicy", |it, _| {
-            let policy = it.preemption_policy.as_str();
+        Column::new("PreemptionPolicy", |class, _| {
+            let policy = class.preemption_policy.as_str();
             (if policy.is_empty() { "PreemptLowerPriority" } else { policy }).to_owned()
         }),
     ];
@@ -58,14 +58,15 @@ impl Describe for PriorityClass {
     fn check(&self, errors: &mut Vec<FieldError>) {
         let is_system = self.metadata.name.starts_with(SYSTEM_PREFIX);
         if is_system && !SYSTEM_CLASSES.iter().any(|(name, _)| *name == self.metadata.name) {
-            let why = "priority class names with 'system-' prefix are reserved for system use only";
-            errors.push(FieldError::forbidden("metadata.name", why));
+            let detail =
+                "priority class names with 'system-' prefix are reserved for system use only";
+            errors.push(FieldError::forbidden("metadata.name", detail));
         }
         if !is_system && self.value > HIGHEST_USER_DEFINABLE_PRIORITY {
-            let why = format!(
+            let detail = format!(
                 "maximum allowed value of a user defined priority is {HIGHEST_USER_DEFINABLE_PRIORITY}"
             );
-            errors.push(FieldError::forbidden("value", &why));
+            errors.push(FieldError::forbidden("value", &detail));
         }
         check_preemption_policy(&self.preemption_policy, || "preemptionPolicy".to_owned(), errors);
     }
@@ -83,34 +84,34 @@ pub(crate) fn check_preemption_policy(
     path: impl Fn() -> String,
     errors: &mut Vec<FieldError>,
 ) {
-    let known = ["PreemptLowerPriority", "Never"];
-    if !policy.is_empty() && !known.contains(&policy) {
-        errors.push(FieldError::not_supported(path(), policy, &known));
+    let policies = ["PreemptLowerPriority", "Never"];
+    if !policy.is_empty() && !policies.contains(&policy) {
+        errors.push(FieldError::not_supported(path(), policy, &policies));
     }
 }
 
-/// From this priority on a pod is critical: nodes keep it as long as they can.
+/// The lowest priority of critical pods, which nodes avoid evicting.
 /// Source: kubernetes/kubernetes:pkg/apis/scheduling/types.go, `SystemCriticalPriority`.
 pub const SYSTEM_CRITICAL_PRIORITY: i32 = 2 * HIGHEST_USER_DEFINABLE_PRIORITY;
 
 impl Pod {
-    /// Whether its priority is one of the system's own.
+    /// Whether the pod has a system-critical priority.
     #[must_use]
     pub fn has_critical_priority(&self) -> bool {
         self.spec.priority >= SYSTEM_CRITICAL_PRIORITY
     }
 
-    /// Whether a kubelet never evicts it: by its priority, or since it mirrors a static pod.
+    /// Whether the pod has critical priority or is a static pod. The kubelet never evicts such pods.
     ///
     /// Source: kubernetes/kubernetes:pkg/kubelet/types/pod_update.go, `IsCriticalPod`.
     #[must_use]
     pub fn is_critical(&self) -> bool {
         let annotations = &self.metadata.annotations;
-        let mirrors = || {
+        let is_static = || {
             annotations.get("kubernetes.io/config.mirror").is_some()
                 || annotations.get("kubernetes.io/config.source").is_some()
         };
-        self.has_critical_priority() || mirrors()
+        self.has_critical_priority() || is_static()
     }
 }
 

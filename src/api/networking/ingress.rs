@@ -6,82 +6,88 @@
 use serde::Deserialize;
 
 use crate::api::json_deserializer;
-use crate::api::{IntOrString, ObjectKey, Service, Stored, Str};
+use crate::api::{IntOrString, ObjectKey, Service, Str, Unstructured};
 
-/// The annotation that named the class before there were classes.
-pub(crate) const OLDER_CLASS: &str = "kubernetes.io/ingress.class";
+#[doc(hidden)]
+pub use crate::aliases::networking_ingress::*;
+
+/// The annotation used before IngressClass was introduced.
+pub(crate) const LEGACY_CLASS_ANNOTATION: &str = "kubernetes.io/ingress.class";
 
 /// The rules of one Ingress.
 #[derive(Clone, Debug)]
 pub struct IngressRules {
-    /// The Ingress.
+    /// The namespace and name of the Ingress.
     pub key: ObjectKey,
-    /// Its class, as it names it; none: the cluster's default.
+    /// The class name. `None` means the cluster's default class.
     pub class: Option<Str>,
-    /// Who is asked when no rule fits.
-    pub default: Option<Backend>,
-    /// All paths of all its hosts.
+    /// The backend for requests that match no rule.
+    pub default: Option<IngressBackend>,
+    /// The path rules of all hosts.
     pub paths: Vec<PathRule>,
 }
 
 /// One path of one host.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct PathRule {
-    /// The host; empty means every one. It may begin with `*.`, for one name more.
+    /// The host. Empty matches all hosts, and a leading `*.` matches exactly one label.
     pub host: Str,
-    /// The path.
+    /// The path to match.
     pub path: Str,
-    /// How it is compared.
-    pub kind: PathKind,
-    /// Where it leads.
-    pub backend: Backend,
+    /// How the path is matched.
+    pub kind: PathType,
+    /// The backend to forward to.
+    pub backend: IngressBackend,
 }
 
 /// How the path of a rule is compared with that of a request.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Deserialize)]
-pub enum PathKind {
-    /// It is the same.
+#[serde(rename = "PathKind")]
+pub enum PathType {
+    /// The path must be identical.
     Exact,
-    /// It begins with the same names between slashes.
+    /// The path must be a prefix, segment by segment.
     Prefix,
-    /// As the controller likes. Simplified: it begins with the same letters, as ingress-nginx has it.
+    /// Depends on the controller. Simplified: a string prefix, as in ingress-nginx.
     #[default]
     ImplementationSpecific,
 }
 
 /// A port of a Service in the namespace of the rule.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Backend {
-    /// The Service.
+pub struct IngressBackend {
+    /// The namespace and name of the Service.
     pub service: ObjectKey,
-    /// Its port, by number or by name.
+    /// The port number or name.
     pub port: IntOrString,
 }
 
-impl Backend {
-    /// The number of its port; none when the Service has no such port.
+impl IngressBackend {
+    /// Resolves the port number, or returns `None` if the Service has no such port.
     #[must_use]
     pub fn port_of(&self, service: &Service) -> Option<i32> {
         let mut ports = service.spec.ports.iter();
-        let found = ports.find(|own| match &self.port {
-            IntOrString::Int(number) => own.port == *number,
-            IntOrString::String(name) => own.name == *name,
+        let found = ports.find(|port| match &self.port {
+            IntOrString::Int(number) => port.port == *number,
+            IntOrString::String(name) => port.name == *name,
         });
-        found.map(|own| own.port)
+        found.map(|port| port.port)
     }
 }
 
 #[derive(Deserialize, Default)]
 #[serde(rename_all = "camelCase", default)]
-struct Spec {
+#[serde(rename = "Spec")]
+struct IngressSpec {
     ingress_class_name: Option<Str>,
-    default_backend: Option<Target>,
-    rules: Option<Vec<Rule>>,
+    default_backend: Option<IngressBackendJson>,
+    rules: Option<Vec<IngressRuleJson>>,
 }
 
 #[derive(Deserialize, Default)]
 #[serde(default)]
-struct Rule {
+#[serde(rename = "Rule")]
+struct IngressRuleJson {
     host: Str,
     http: Option<Http>,
 }
@@ -89,20 +95,22 @@ struct Rule {
 #[derive(Deserialize, Default)]
 #[serde(default)]
 struct Http {
-    paths: Vec<Path>,
+    paths: Vec<HttpIngressPath>,
 }
 
 #[derive(Deserialize, Default)]
 #[serde(rename_all = "camelCase", default)]
-struct Path {
+#[serde(rename = "Path")]
+struct HttpIngressPath {
     path: Str,
-    path_type: PathKind,
-    backend: Target,
+    path_type: PathType,
+    backend: IngressBackendJson,
 }
 
 #[derive(Deserialize, Default)]
 #[serde(default)]
-struct Target {
+#[serde(rename = "Target")]
+struct IngressBackendJson {
     service: Option<ServiceTarget>,
 }
 
@@ -120,95 +128,97 @@ struct PortTarget {
     number: i32,
 }
 
-impl Target {
-    /// None where it leads to something that is no Service.
-    fn backend(self, namespace: &Str) -> Option<Backend> {
+impl IngressBackendJson {
+    /// Returns `None` if the backend is not a Service.
+    fn into_backend(self, namespace: &Str) -> Option<IngressBackend> {
         let ServiceTarget { name, port } = self.service?;
         let port = if port.name.is_empty() {
             IntOrString::Int(port.number)
         } else {
             IntOrString::String(port.name)
         };
-        Some(Backend { service: ObjectKey::new(namespace.clone(), name), port })
+        Some(IngressBackend { service: ObjectKey::new(namespace.clone(), name), port })
     }
 }
 
 impl IngressRules {
-    /// The rules of a stored Ingress; none when it has another shape.
+    /// Parses a stored Ingress. Returns `None` if it is malformed.
     #[must_use]
-    pub fn of(ingress: &Stored) -> Option<Self> {
-        let spec: Spec = json_deserializer::read(ingress.at("/spec")?).ok()?;
+    pub fn of(ingress: &Unstructured) -> Option<Self> {
+        let spec: IngressSpec = json_deserializer::read(ingress.at("/spec")?).ok()?;
         let key = ingress.metadata.key();
-        let older = || ingress.metadata.annotations.get(OLDER_CLASS).cloned();
+        let legacy = || ingress.metadata.annotations.get(LEGACY_CLASS_ANNOTATION).cloned();
         let mut paths = Vec::new();
-        for Rule { host, http } in spec.rules.unwrap_or_default() {
-            for Path { path, path_type, backend } in http.unwrap_or_default().paths {
-                let backend = backend.backend(&key.namespace);
+        for IngressRuleJson { host, http } in spec.rules.unwrap_or_default() {
+            for HttpIngressPath { path, path_type, backend } in http.unwrap_or_default().paths {
+                let backend = backend.into_backend(&key.namespace);
                 let rule =
                     |backend| PathRule { host: host.clone(), path, kind: path_type, backend };
                 paths.extend(backend.map(rule));
             }
         }
         Some(IngressRules {
-            class: spec.ingress_class_name.or_else(older),
-            default: spec.default_backend.and_then(|own| own.backend(&key.namespace)),
+            class: spec.ingress_class_name.or_else(legacy),
+            default: spec.default_backend.and_then(|target| target.into_backend(&key.namespace)),
             paths,
             key,
         })
     }
 
-    /// Every Service that it names.
-    pub fn backends(&self) -> impl Iterator<Item = &Backend> {
-        self.default.iter().chain(self.paths.iter().map(|own| &own.backend))
+    /// Returns all backends, including the default one.
+    pub fn backends(&self) -> impl Iterator<Item = &IngressBackend> {
+        self.default.iter().chain(self.paths.iter().map(|rule| &rule.backend))
     }
 }
 
-/// How close the host is, whether the path is exact, and how long.
-type Fit = (u8, bool, usize);
+/// The specificity of the host, whether the path is exact, and the path length.
+type IngressScore = (u8, bool, usize);
 
 impl PathRule {
-    /// How well it fits a request: the closest host counts first, then an exact path, then the longest;
-    /// none when it does not fit.
+    /// Scores a request by host specificity, then exact path, then path length. Returns `None` if it does not
+    /// match.
     #[must_use]
-    pub fn fits(&self, host: &str, path: &str) -> Option<Fit> {
+    pub fn fits(&self, host: &str, path: &str) -> Option<IngressScore> {
         let host = match self.host.strip_prefix("*.") {
             _ if self.host.is_empty() => 0,
-            Some(rest) if host.split_once('.').is_some_and(|(_, own)| own == rest) => 1,
+            Some(rest) if host.split_once('.').is_some_and(|(_, domain)| domain == rest) => 1,
             None if self.host.eq_ignore_ascii_case(host) => 2,
             Some(_) | None => return None,
         };
-        let own = if self.path.is_empty() { "/" } else { self.path.as_str() };
-        let fits = match self.kind {
-            PathKind::Exact => own == path,
-            PathKind::ImplementationSpecific => path.starts_with(own),
-            PathKind::Prefix => {
-                let own = own.trim_end_matches('/');
-                path.strip_prefix(own).is_some_and(|rest| rest.is_empty() || rest.starts_with('/'))
+        let pattern = if self.path.is_empty() { "/" } else { self.path.as_str() };
+        let matched = match self.kind {
+            PathType::Exact => pattern == path,
+            PathType::ImplementationSpecific => path.starts_with(pattern),
+            PathType::Prefix => {
+                let pattern = pattern.trim_end_matches('/');
+                path.strip_prefix(pattern)
+                    .is_some_and(|rest| rest.is_empty() || rest.starts_with('/'))
             }
         };
-        fits.then_some((host, self.kind == PathKind::Exact, own.len()))
+        matched.then_some((host, self.kind == PathType::Exact, pattern.len()))
     }
 }
 
-/// The rule that a request follows, among those of several Ingresses in the order of their age.
+/// Finds the best rule for a request. The Ingresses must be sorted by age.
 #[must_use]
 pub fn rule_for<'r>(
-    all: impl Iterator<Item = &'r IngressRules> + Clone,
+    ingresses: impl Iterator<Item = &'r IngressRules> + Clone,
     (host, path): (&str, &str),
-) -> Option<(&'r IngressRules, Option<&'r PathRule>, &'r Backend)> {
-    let mut best: Option<(Fit, &IngressRules, &PathRule)> = None;
-    for own in all.clone() {
-        for rule in &own.paths {
-            let Some(fits) = rule.fits(host, path) else { continue };
-            if best.is_none_or(|(known, ..)| fits > known) {
-                best = Some((fits, own, rule));
+) -> Option<(&'r IngressRules, Option<&'r PathRule>, &'r IngressBackend)> {
+    let mut best: Option<(IngressScore, &IngressRules, &PathRule)> = None;
+    for ingress in ingresses.clone() {
+        for rule in &ingress.paths {
+            let Some(score) = rule.fits(host, path) else { continue };
+            if best.is_none_or(|(best_score, ..)| score > best_score) {
+                best = Some((score, ingress, rule));
             }
         }
     }
-    if let Some((_, own, rule)) = best {
-        return Some((own, Some(rule), &rule.backend));
+    if let Some((_, ingress, rule)) = best {
+        return Some((ingress, Some(rule), &rule.backend));
     }
-    let mut defaults = all.filter_map(|own| Some((own, None, own.default.as_ref()?)));
+    let mut defaults =
+        ingresses.filter_map(|ingress| Some((ingress, None, ingress.default.as_ref()?)));
     defaults.next()
 }
 
@@ -216,17 +226,19 @@ pub fn rule_for<'r>(
 mod tests {
     use super::*;
 
-    fn rule(host: &str, path: &str, kind: PathKind) -> PathRule {
-        let backend =
-            Backend { service: ObjectKey::new("default", "web"), port: IntOrString::Int(80) };
+    fn rule(host: &str, path: &str, kind: PathType) -> PathRule {
+        let backend = IngressBackend {
+            service: ObjectKey::new("default", "web"),
+            port: IntOrString::Int(80),
+        };
         PathRule { host: host.into(), path: path.into(), kind, backend }
     }
 
-    /// Source: the table of examples in the page of the documentation.
+    /// Source: the table of examples in the Ingress documentation.
     #[test]
-    fn a_path_is_compared_name_by_name() {
-        use PathKind::{Exact, Prefix};
-        for (kind, own, path, fits) in [
+    fn paths_match_segment_by_segment() {
+        use PathType::{Exact, Prefix};
+        for (kind, pattern, path, matched) in [
             (Prefix, "/", "/all/paths", true),
             (Exact, "/foo", "/foo", true),
             (Exact, "/foo", "/foo/", false),
@@ -238,22 +250,22 @@ mod tests {
             (Prefix, "/aaa/bbb", "/aaa/bbbxyz", false),
         ] {
             assert_eq!(
-                rule("", own, kind).fits("a", path).is_some(),
-                fits,
-                "{kind:?} {own} {path}"
+                rule("", pattern, kind).fits("a", path).is_some(),
+                matched,
+                "{kind:?} {pattern} {path}"
             );
         }
     }
 
     #[test]
-    fn the_closest_host_comes_before_the_longest_path() {
-        let fits =
-            |host: &str, path: &str| rule(host, path, PathKind::Prefix).fits("bar.foo.com", "/a/b");
-        assert!(fits("bar.foo.com", "/") > fits("*.foo.com", "/a/b"));
-        assert!(fits("*.foo.com", "/") > fits("", "/a"));
-        assert!(fits("", "/a/b") > fits("", "/a"));
-        assert!(fits("*.com", "/").is_none(), "one name more, not two");
-        let exact = rule("", "/a/b", PathKind::Exact).fits("bar.foo.com", "/a/b");
-        assert!(exact > fits("", "/a/b"));
+    fn host_specificity_outranks_path_length() {
+        let score =
+            |host: &str, path: &str| rule(host, path, PathType::Prefix).fits("bar.foo.com", "/a/b");
+        assert!(score("bar.foo.com", "/") > score("*.foo.com", "/a/b"));
+        assert!(score("*.foo.com", "/") > score("", "/a"));
+        assert!(score("", "/a/b") > score("", "/a"));
+        assert!(score("*.com", "/").is_none(), "one name more, not two");
+        let exact = rule("", "/a/b", PathType::Exact).fits("bar.foo.com", "/a/b");
+        assert!(exact > score("", "/a/b"));
     }
 }

@@ -8,63 +8,68 @@ use core::net::IpAddr;
 use serde::Deserialize;
 
 use crate::api::json_deserializer;
-use crate::api::{IntOrString, LabelSelector, Labels, Pod, Stored, Str};
+use crate::api::{IntOrString, LabelSelector, Labels, Pod, Str, Unstructured};
+
+#[doc(hidden)]
+pub use crate::aliases::networking_network_policy::*;
 
 /// The rules of one NetworkPolicy.
 #[derive(Clone, Debug)]
 pub struct PolicyRules {
-    home: Str,
+    namespace: Str,
     pods: LabelSelector,
-    /// None where the policy does not speak of that direction.
-    ingress: Option<Vec<Rule>>,
-    egress: Option<Vec<Rule>>,
+    /// `None` if the policy does not apply to that direction.
+    ingress: Option<Vec<NetworkPolicyRule>>,
+    egress: Option<Vec<NetworkPolicyRule>>,
 }
 
-/// Which way a connection goes, as the pod sees it that a policy chooses.
+/// The direction of a connection, relative to the pod that a policy selects.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Direction {
-    /// Into it.
+pub enum PolicyDirection {
+    /// Incoming traffic.
     Ingress,
-    /// Out of it.
+    /// Outgoing traffic.
     Egress,
 }
 
-/// One end of a connection, as a policy sees it.
+/// The source or destination of a connection.
 #[derive(Clone, Copy, Debug)]
-pub enum End<'a> {
+pub enum ConnectionEnd<'a> {
     /// A pod with an address of its own, and the labels of its namespace.
     Pod(&'a Pod, &'a Labels),
-    /// Whoever is known by an address only: a node, its own programs, a client outside.
+    /// An endpoint identified only by its IP address: a node, a host process or an external client.
     Address(&'a str),
 }
 
-/// The port that is called.
+/// The destination port of a connection.
 #[derive(Clone, Copy, Debug)]
-pub struct Port<'a> {
-    /// Its number at the pod.
+pub struct DestinationPort<'a> {
+    /// The port number on the pod.
     pub number: i32,
     /// `TCP`, `UDP` or `SCTP`; empty means TCP.
     pub protocol: &'a str,
-    /// The pod that is called, which knows its ports by name; none where no pod is called.
+    /// The destination pod, if any, used to resolve named ports.
     pub of: Option<&'a Pod>,
 }
 
 #[derive(Deserialize, Default)]
 #[serde(rename_all = "camelCase", default)]
-struct Spec {
+#[serde(rename = "Spec")]
+struct NetworkPolicySpec {
     pod_selector: LabelSelector,
     policy_types: Option<Vec<Str>>,
-    ingress: Option<Vec<Rule>>,
-    egress: Option<Vec<Rule>>,
+    ingress: Option<Vec<NetworkPolicyRule>>,
+    egress: Option<Vec<NetworkPolicyRule>>,
 }
 
-/// Whoever is one of the peers may use one of the ports; no list means all.
+/// Allows any of the peers on any of the ports. A missing list matches everything.
 #[derive(Clone, Debug, Default, Deserialize)]
 #[serde(default)]
-struct Rule {
+#[serde(rename = "Rule")]
+struct NetworkPolicyRule {
     #[serde(alias = "from", alias = "to")]
     peers: Option<Vec<Peer>>,
-    ports: Option<Vec<PortRange>>,
+    ports: Option<Vec<NetworkPolicyPort>>,
 }
 
 #[derive(Clone, Debug, Default, Deserialize)]
@@ -84,35 +89,37 @@ struct IpBlock {
 
 #[derive(Clone, Debug, Default, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
-struct PortRange {
+#[serde(rename = "PortRange")]
+struct NetworkPolicyPort {
     protocol: Str,
     port: Option<IntOrString>,
     end_port: Option<i32>,
 }
 
-/// A range of addresses: the first one as a number, how many bits are fixed, how many there are.
-pub(crate) fn range(text: &str) -> Option<(u128, u32, u32)> {
+/// Returns the address as an integer, the prefix length and the address width in bits.
+pub(crate) fn parse_cidr(text: &str) -> Option<(u128, u32, u32)> {
     let (address, bits) = text.split_once('/')?;
     let bits: u32 = bits.parse().ok()?;
-    let (number, all) = number(address)?;
-    (bits <= all).then_some((number, bits, all))
+    let (number, width) = parse_ip_bits(address)?;
+    (bits <= width).then_some((number, bits, width))
 }
 
-/// An address as a number, and how many bits it has.
-fn number(address: &str) -> Option<(u128, u32)> {
+/// Returns the address as an integer and its width in bits.
+fn parse_ip_bits(address: &str) -> Option<(u128, u32)> {
     Some(match address.parse::<IpAddr>().ok()? {
-        IpAddr::V4(own) => (u128::from(own.to_bits()), 32),
-        IpAddr::V6(own) => (own.to_bits(), 128),
+        IpAddr::V4(ip) => (u128::from(ip.to_bits()), 32),
+        IpAddr::V6(ip) => (ip.to_bits(), 128),
     })
 }
 
-/// Whether a range has an address.
-fn has(cidr: &str, address: &str) -> bool {
-    let (Some((first, bits, all)), Some((own, own_all))) = (range(cidr), number(address)) else {
+fn cidr_contains(cidr: &str, address: &str) -> bool {
+    let (Some((first, bits, width)), Some((ip, ip_width))) =
+        (parse_cidr(cidr), parse_ip_bits(address))
+    else {
         return false;
     };
-    let start = |number: u128| number.checked_shr(all - bits).unwrap_or(0);
-    all == own_all && start(first) == start(own)
+    let start = |number: u128| number.checked_shr(width - bits).unwrap_or(0);
+    width == ip_width && start(first) == start(ip)
 }
 
 fn or_tcp(protocol: &str) -> &str {
@@ -120,80 +127,86 @@ fn or_tcp(protocol: &str) -> &str {
 }
 
 impl PolicyRules {
-    /// The rules of a stored NetworkPolicy; none when it has another shape.
+    /// Parses a stored NetworkPolicy. Returns `None` if it is malformed.
     #[must_use]
-    pub fn of(policy: &Stored) -> Option<Self> {
-        let spec: Spec = json_deserializer::read(policy.at("/spec")?).ok()?;
+    pub fn of(policy: &Unstructured) -> Option<Self> {
+        let spec: NetworkPolicySpec = json_deserializer::read(policy.at("/spec")?).ok()?;
         // Source: kubernetes/kubernetes:pkg/apis/networking/v1/defaults.go `SetDefaults_NetworkPolicy`.
         let types = spec.policy_types.filter(|types| !types.is_empty());
-        let speaks = |of: &str, unsaid: bool| {
-            types.as_ref().map_or(unsaid, |types| types.iter().any(|own| own == of))
+        let covers = |direction: &str, default: bool| {
+            types.as_ref().map_or(default, |types| types.iter().any(|kind| kind == direction))
         };
-        let sends = spec.egress.as_ref().is_some_and(|rules| !rules.is_empty());
-        let (enters, leaves) = (speaks("Ingress", true), speaks("Egress", sends));
+        let has_egress = spec.egress.as_ref().is_some_and(|rules| !rules.is_empty());
+        let (for_ingress, for_egress) = (covers("Ingress", true), covers("Egress", has_egress));
         Some(PolicyRules {
-            home: policy.metadata.namespace.clone(),
+            namespace: policy.metadata.namespace.clone(),
             pods: spec.pod_selector,
-            ingress: enters.then(|| spec.ingress.unwrap_or_default()),
-            egress: leaves.then(|| spec.egress.unwrap_or_default()),
+            ingress: for_ingress.then(|| spec.ingress.unwrap_or_default()),
+            egress: for_egress.then(|| spec.egress.unwrap_or_default()),
         })
     }
 
-    /// Whether a pod of its namespace with these labels has only the connections of this direction
-    /// that some policy lets through.
+    /// Whether the policy isolates pods with these labels in its namespace, so that only explicitly allowed
+    /// connections pass in this direction.
     #[must_use]
-    pub fn isolates(&self, direction: Direction, labels: &Labels) -> bool {
+    pub fn isolates(&self, direction: PolicyDirection, labels: &Labels) -> bool {
         self.rules(direction).is_some() && self.pods.matches(labels)
     }
 
-    /// Whether one of its rules lets a connection through to or from `other`.
+    /// Whether any rule allows a connection to or from `other`.
     #[must_use]
-    pub fn lets(&self, direction: Direction, other: &End<'_>, port: &Port<'_>) -> bool {
+    pub fn lets(
+        &self,
+        direction: PolicyDirection,
+        other: &ConnectionEnd<'_>,
+        port: &DestinationPort<'_>,
+    ) -> bool {
         self.rules(direction).into_iter().flatten().any(|rule| {
             let peers = rule.peers.as_deref().unwrap_or_default();
             let ports = rule.ports.as_deref().unwrap_or_default();
-            (peers.is_empty() || peers.iter().any(|peer| peer.is(other, &self.home)))
-                && (ports.is_empty() || ports.iter().any(|own| own.has(port)))
+            (peers.is_empty() || peers.iter().any(|peer| peer.matches(other, &self.namespace)))
+                && (ports.is_empty() || ports.iter().any(|range| range.matches(port)))
         })
     }
 
-    /// Whether everybody is let through in a direction, or nobody, whoever it is.
+    /// Whether any rule of this direction depends on the peer.
     #[must_use]
-    pub fn asks_who(&self, direction: Direction) -> bool {
+    pub fn asks_who(&self, direction: PolicyDirection) -> bool {
         let mut rules = self.rules(direction).into_iter().flatten();
         rules.any(|rule| rule.peers.as_ref().is_some_and(|peers| !peers.is_empty()))
     }
 
-    fn rules(&self, direction: Direction) -> Option<&[Rule]> {
+    fn rules(&self, direction: PolicyDirection) -> Option<&[NetworkPolicyRule]> {
         match direction {
-            Direction::Ingress => self.ingress.as_deref(),
-            Direction::Egress => self.egress.as_deref(),
+            PolicyDirection::Ingress => self.ingress.as_deref(),
+            PolicyDirection::Egress => self.egress.as_deref(),
         }
     }
 }
 
 impl Peer {
-    fn is(&self, end: &End<'_>, home: &Str) -> bool {
+    fn matches(&self, end: &ConnectionEnd<'_>, policy_ns: &Str) -> bool {
         if let Some(IpBlock { cidr, except }) = &self.ip_block {
             let address = match end {
-                End::Pod(pod, _) => pod.status.pod_ip.as_str(),
-                End::Address(address) => address,
+                ConnectionEnd::Pod(pod, _) => pod.status.pod_ip.as_str(),
+                ConnectionEnd::Address(address) => address,
             };
             let mut except = except.iter().flatten();
-            return has(cidr, address) && !except.any(|part| has(part, address));
+            return cidr_contains(cidr, address)
+                && !except.any(|part| cidr_contains(part, address));
         }
-        let End::Pod(pod, namespace) = end else { return false };
-        let near = match &self.namespace_selector {
+        let ConnectionEnd::Pod(pod, namespace) = end else { return false };
+        let namespace_ok = match &self.namespace_selector {
             Some(selector) => selector.matches(namespace),
-            None => pod.metadata.namespace == *home,
+            None => pod.metadata.namespace == *policy_ns,
         };
-        let own = self.pod_selector.as_ref();
-        near && own.is_none_or(|selector| selector.matches(&pod.metadata.labels))
+        let pods = self.pod_selector.as_ref();
+        namespace_ok && pods.is_none_or(|selector| selector.matches(&pod.metadata.labels))
     }
 }
 
-impl PortRange {
-    fn has(&self, port: &Port<'_>) -> bool {
+impl NetworkPolicyPort {
+    fn matches(&self, port: &DestinationPort<'_>) -> bool {
         let protocol = or_tcp(port.protocol);
         if or_tcp(&self.protocol) != protocol {
             return false;
@@ -205,13 +218,13 @@ impl PortRange {
             }
             Some(IntOrString::String(name)) => {
                 let spec = port.of.map(|pod| &pod.spec);
-                let all = spec
+                let containers = spec
                     .into_iter()
-                    .flat_map(|it| it.init_containers.iter().chain(&*it.containers));
-                all.flat_map(|own| &own.ports).any(|own| {
-                    own.name == *name
-                        && own.container_port == port.number
-                        && or_tcp(&own.protocol) == protocol
+                    .flat_map(|spec| spec.init_containers.iter().chain(&*spec.containers));
+                containers.flat_map(|container| &container.ports).any(|declared| {
+                    declared.name == *name
+                        && declared.container_port == port.number
+                        && or_tcp(&declared.protocol) == protocol
                 })
             }
         }
@@ -226,10 +239,10 @@ mod tests {
 
     fn rules(spec: Value) -> PolicyRules {
         let json = json!({"metadata": {"namespace": "shop", "name": "p"}, "spec": spec});
-        let Ok(Object::Stored(own)) = Object::from_json(Kind::NetworkPolicy, json) else {
+        let Ok(Object::Stored(policy)) = Object::from_json(Kind::NetworkPolicy, json) else {
             panic!("a NetworkPolicy");
         };
-        PolicyRules::of(&own).expect("rules")
+        PolicyRules::of(&policy).expect("rules")
     }
 
     fn pod(namespace: &str, app: &str) -> Pod {
@@ -241,39 +254,53 @@ mod tests {
     }
 
     #[test]
-    fn a_rule_wants_one_of_its_peers_at_one_of_its_ports() {
+    fn rule_requires_a_matching_peer_and_port() {
         let both = json!({"namespaceSelector": {"matchLabels": {"team": "a"}},
             "podSelector": {"matchLabels": {"app": "web"}}});
-        let own = rules(json!({"ingress": [{
+        let policy = rules(json!({"ingress": [{
             "from": [{"podSelector": {"matchLabels": {"app": "web"}}}, both,
                 {"ipBlock": {"cidr": "192.0.2.0/24", "except": ["192.0.2.128/25"]}}],
             "ports": [{"port": 8000, "endPort": 8080}, {"port": 53, "protocol": "UDP"}],
         }]}));
         let (a, b) = (Labels::default().with("team", "a"), Labels::default());
-        let lets = |end: End<'_>, number, protocol| {
-            own.lets(Direction::Ingress, &end, &Port { number, protocol, of: None })
+        let allows = |end: ConnectionEnd<'_>, number, protocol| {
+            policy.lets(
+                PolicyDirection::Ingress,
+                &end,
+                &DestinationPort { number, protocol, of: None },
+            )
         };
-        assert!(lets(End::Pod(&pod("shop", "web"), &b), 8080, ""));
-        assert!(!lets(End::Pod(&pod("shop", "db"), &b), 8080, "TCP"), "another pod");
-        assert!(!lets(End::Pod(&pod("shop", "web"), &b), 8081, "TCP"), "another port");
-        assert!(!lets(End::Pod(&pod("shop", "web"), &b), 53, "TCP"), "another protocol");
-        assert!(lets(End::Pod(&pod("else", "web"), &a), 53, "UDP"));
-        assert!(!lets(End::Pod(&pod("else", "web"), &b), 53, "UDP"), "another namespace");
-        assert!(!lets(End::Pod(&pod("else", "db"), &a), 53, "UDP"), "both selectors count");
-        assert!(lets(End::Address("192.0.2.1"), 8000, "TCP"));
-        assert!(!lets(End::Address("192.0.2.129"), 8000, "TCP"), "the excepted half");
+        assert!(allows(ConnectionEnd::Pod(&pod("shop", "web"), &b), 8080, ""));
+        assert!(!allows(ConnectionEnd::Pod(&pod("shop", "db"), &b), 8080, "TCP"), "another pod");
+        assert!(!allows(ConnectionEnd::Pod(&pod("shop", "web"), &b), 8081, "TCP"), "another port");
+        assert!(
+            !allows(ConnectionEnd::Pod(&pod("shop", "web"), &b), 53, "TCP"),
+            "another protocol"
+        );
+        assert!(allows(ConnectionEnd::Pod(&pod("else", "web"), &a), 53, "UDP"));
+        assert!(
+            !allows(ConnectionEnd::Pod(&pod("else", "web"), &b), 53, "UDP"),
+            "another namespace"
+        );
+        assert!(
+            !allows(ConnectionEnd::Pod(&pod("else", "db"), &a), 53, "UDP"),
+            "both selectors count"
+        );
+        assert!(allows(ConnectionEnd::Address("192.0.2.1"), 8000, "TCP"));
+        assert!(!allows(ConnectionEnd::Address("192.0.2.129"), 8000, "TCP"), "the excepted half");
     }
 
     #[test]
-    fn a_policy_speaks_of_what_comes_in_and_of_what_goes_out_where_it_has_rules_for_that() {
-        let of = |spec: Value| {
-            let own = rules(spec);
-            [Direction::Ingress, Direction::Egress].map(|it| own.isolates(it, &Labels::default()))
+    fn policy_types_default_to_ingress_plus_egress_if_it_has_rules() {
+        let isolation = |spec: Value| {
+            let policy = rules(spec);
+            [PolicyDirection::Ingress, PolicyDirection::Egress]
+                .map(|direction| policy.isolates(direction, &Labels::default()))
         };
-        assert_eq!(of(json!({"podSelector": {}})), [true, false]);
-        assert_eq!(of(json!({"podSelector": {}, "egress": []})), [true, false]);
-        assert_eq!(of(json!({"podSelector": {}, "egress": [{}]})), [true, true]);
-        assert_eq!(of(json!({"podSelector": {}, "policyTypes": ["Egress"]})), [false, true]);
-        assert_eq!(of(json!({"podSelector": {"matchLabels": {"a": "b"}}})), [false, false]);
+        assert_eq!(isolation(json!({"podSelector": {}})), [true, false]);
+        assert_eq!(isolation(json!({"podSelector": {}, "egress": []})), [true, false]);
+        assert_eq!(isolation(json!({"podSelector": {}, "egress": [{}]})), [true, true]);
+        assert_eq!(isolation(json!({"podSelector": {}, "policyTypes": ["Egress"]})), [false, true]);
+        assert_eq!(isolation(json!({"podSelector": {"matchLabels": {"a": "b"}}})), [false, false]);
     }
 }

@@ -8,7 +8,7 @@ use serde_json::Value;
 use crate::api::defaulting;
 use crate::api::intstr::IntOrString;
 use crate::api::kind_behavior::Describe;
-use crate::api::kind_metadata::{Facts, facts};
+use crate::api::kind_metadata::{KindMetadata, facts};
 use crate::api::labels::Labels;
 use crate::api::meta::{ObjectKey, ObjectMeta, Str, Time};
 use crate::api::printer_columns::{self, Column};
@@ -22,35 +22,35 @@ use crate::api::well_known_constants;
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
 pub struct Service {
-    /// Name.
+    /// Standard object metadata.
     pub metadata: ObjectMeta,
-    /// What is wanted.
+    /// The desired state.
     pub spec: ServiceSpec,
 }
 
-/// The wanted state of a Service.
+/// The desired state of a Service.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
 pub struct ServiceSpec {
-    /// Who can reach it; what more is said of its traffic stands in [`crate::api::service_traffic`].
+    /// How the Service is exposed. See [`crate::api::service_traffic`] for other traffic settings.
     #[serde(rename = "type")]
     pub kind: ServiceType,
-    /// Which pods stand behind it; empty means somebody else writes the endpoints.
+    /// Selects the backing pods. If empty, the endpoints are managed externally.
     #[serde(skip_serializing_if = "Labels::is_empty")]
     pub selector: Labels,
-    /// Its ports.
+    /// The ports that the Service exposes.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub ports: Vec<ServicePort>,
-    /// Its address; `None` makes it headless.
+    /// The cluster IP, or `None` for a headless Service.
     #[serde(rename = "clusterIP", skip_serializing_if = "Str::is_empty")]
     pub cluster_ip: Str,
-    /// Whether pods that are not ready count too.
+    /// Whether to include pods that are not ready.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub publish_not_ready_addresses: bool,
     /// `None` or `ClientIP`; empty means `None`.
     #[serde(skip_serializing_if = "Str::is_empty")]
     pub session_affinity: Str,
-    /// The DNS name that an ExternalName stands for.
+    /// The DNS name that an ExternalName Service points to.
     #[serde(skip_serializing_if = "Str::is_empty")]
     pub external_name: Str,
 }
@@ -66,19 +66,19 @@ impl ServiceSpec {
     }
 }
 
-/// Who can reach a Service.
+/// How a Service is exposed.
 #[derive(
     Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize,
 )]
 pub enum ServiceType {
-    /// Pods and nodes.
+    /// Reachable only inside the cluster.
     #[default]
     ClusterIP,
-    /// Also from outside, on one port of every node.
+    /// Also reachable externally, on a port of every node.
     NodePort,
-    /// Also through a cloud's balancer.
+    /// Also reachable through a cloud load balancer.
     LoadBalancer,
-    /// Nobody: an alias in DNS.
+    /// A DNS alias, without proxying.
     ExternalName,
 }
 
@@ -86,7 +86,7 @@ pub enum ServiceType {
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
 pub struct ServicePort {
-    /// Needed when there are several.
+    /// The port name. Required if there are several ports.
     #[serde(skip_serializing_if = "Str::is_empty")]
     pub name: Str,
     /// `TCP`, `UDP` or `SCTP`; empty means TCP.
@@ -94,7 +94,7 @@ pub struct ServicePort {
     pub protocol: Str,
     /// The Service's port.
     pub port: i32,
-    /// The pods' port; missing means the same number.
+    /// The port on the pods. Defaults to `port`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub target_port: Option<IntOrString>,
     /// The nodes' port; 0 for none.
@@ -102,17 +102,17 @@ pub struct ServicePort {
     pub node_port: i32,
 }
 
-/// A part (at most 100) of the addresses behind a Service.
+/// A subset of a Service's endpoints, at most 100.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
 pub struct EndpointSlice {
-    /// Name; the label `kubernetes.io/service-name` says which Service.
+    /// The label `kubernetes.io/service-name` identifies the Service.
     pub metadata: ObjectMeta,
-    /// `IPv4`.
+    /// The address type, such as `IPv4`.
     pub address_type: Str,
-    /// The addresses.
+    /// The endpoints in this slice.
     pub endpoints: Vec<Endpoint>,
-    /// The ports, the same for all of them.
+    /// The ports shared by all endpoints.
     pub ports: Vec<EndpointPort>,
 }
 
@@ -122,31 +122,31 @@ pub struct EndpointSlice {
 pub struct Endpoint {
     /// The pod's address.
     pub addresses: Vec<Str>,
-    /// Whether it can be used.
+    /// The readiness of the endpoint.
     #[serde(default = "EndpointConditions::unset")]
     pub conditions: EndpointConditions,
-    /// The name that it alone has in DNS, before that of the Service.
+    /// The endpoint's DNS label under the Service's name.
     #[serde(skip_serializing_if = "Str::is_empty")]
     pub hostname: Str,
-    /// The node it is on.
+    /// The node that hosts the endpoint.
     #[serde(skip_serializing_if = "Str::is_empty")]
     pub node_name: Str,
-    /// The zone it is in.
+    /// The zone of the endpoint.
     #[serde(skip_serializing_if = "Str::is_empty")]
     pub zone: Str,
-    /// The pod.
+    /// The pod that backs the endpoint.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub target_ref: Option<ObjectReference>,
-    /// Who should use it before others.
+    /// Hints for topology-aware routing.
     #[serde(skip_serializing_if = "Hints::is_empty")]
     pub hints: Hints,
 }
 
 /// Whether an endpoint can be used.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
-#[serde(from = "WrittenConditions")]
+#[serde(from = "EndpointConditionsJson")]
 pub struct EndpointConditions {
-    /// Serving and not terminating (or the Service publishes everything).
+    /// Serving and not terminating. Always true with `publishNotReadyAddresses`.
     pub ready: bool,
     /// The pod's readiness, even while it terminates.
     pub serving: bool,
@@ -154,10 +154,10 @@ pub struct EndpointConditions {
     pub terminating: bool,
 }
 
-/// The conditions as a manifest has them.
 #[derive(Default, Deserialize)]
 #[serde(default)]
-struct WrittenConditions {
+#[serde(rename = "WrittenConditions")]
+struct EndpointConditionsJson {
     ready: Option<bool>,
     serving: Option<bool>,
     terminating: Option<bool>,
@@ -165,19 +165,19 @@ struct WrittenConditions {
 
 /// Source: kubernetes/api:discovery/v1/types.go `EndpointConditions`: unset, `ready` and `serving` mean
 /// true and `terminating` false.
-impl From<WrittenConditions> for EndpointConditions {
-    fn from(written: WrittenConditions) -> Self {
+impl From<EndpointConditionsJson> for EndpointConditions {
+    fn from(json: EndpointConditionsJson) -> Self {
         EndpointConditions {
-            ready: written.ready.unwrap_or(true),
-            serving: written.serving.unwrap_or(true),
-            terminating: written.terminating.unwrap_or(false),
+            ready: json.ready.unwrap_or(true),
+            serving: json.serving.unwrap_or(true),
+            terminating: json.terminating.unwrap_or(false),
         }
     }
 }
 
 impl EndpointConditions {
     fn unset() -> Self {
-        WrittenConditions::default().into()
+        EndpointConditionsJson::default().into()
     }
 }
 
@@ -192,12 +192,12 @@ pub struct EndpointPort {
     pub port: i32,
     /// `TCP`, `UDP` or `SCTP`.
     pub protocol: Str,
-    /// What is spoken there, if the Service says so: `http`, `kubernetes.io/h2c`.
+    /// The application protocol, such as `http` or `kubernetes.io/h2c`.
     #[serde(skip_serializing_if = "Str::is_empty")]
     pub app_protocol: Str,
 }
 
-/// Where the API servers listen, behind the Service `kubernetes`.
+/// The port of the API servers behind the `kubernetes` Service.
 /// Source: kubernetes/kubernetes:cmd/kubeadm/app/constants/constants.go `KubeAPIServerPort`.
 pub const API_SERVER_PORT: i32 = 6443;
 
@@ -209,7 +209,7 @@ fn is_zero(port: &i32) -> bool {
     *port == 0
 }
 
-/// The Service that pods ask for the addresses of others, as kubeadm names it.
+/// Returns the key of the cluster DNS Service, as named by kubeadm.
 ///
 /// Source: kubernetes/kubernetes:cmd/kubeadm/app/phases/addons/dns/manifests.go.
 #[must_use]
@@ -221,7 +221,7 @@ pub fn dns_service() -> ObjectKey {
 }
 
 impl Describe for Service {
-    const FACTS: Facts = facts!(
+    const FACTS: KindMetadata = facts!(
         Service,
         "services",
         ["svc"],
@@ -233,16 +233,16 @@ impl Describe for Service {
     );
     const COLUMNS: &'static [Column<Self>] = &[
         Column::NAME,
-        Column::new("Type", |it, _| format!("{:?}", it.spec.kind)),
-        Column::new("Cluster-IP", |it, _| {
-            let first = it.metadata.rest.at("/spec/clusterIPs/0").and_then(Value::as_str);
-            let own = Some(it.spec.cluster_ip.as_str()).filter(|own| !own.is_empty());
-            printer_columns::or_none(own.or(first).unwrap_or_default())
+        Column::new("Type", |svc, _| format!("{:?}", svc.spec.kind)),
+        Column::new("Cluster-IP", |svc, _| {
+            let first = svc.metadata.rest.at("/spec/clusterIPs/0").and_then(Value::as_str);
+            let ip = Some(svc.spec.cluster_ip.as_str()).filter(|ip| !ip.is_empty());
+            printer_columns::or_none(ip.or(first).unwrap_or_default())
         }),
-        Column::new("External-IP", external_ip),
-        Column::new("Port(s)", ports),
+        Column::new("External-IP", format_external_ips),
+        Column::new("Port(s)", format_ports),
         Column::AGE,
-        Column::wide("Selector", |it, _| printer_columns::labels(&it.spec.selector)),
+        Column::wide("Selector", |svc, _| printer_columns::format_labels(&svc.spec.selector)),
     ];
     const TYPICAL_SIZE: usize = 900;
 
@@ -254,8 +254,8 @@ impl Describe for Service {
         self.metadata.rest.set("status", from.metadata.rest.get("status").cloned());
     }
 
-    /// An update that does not state what was given keeps it; one that changes the type to one
-    /// without addresses or node ports gives them back, unless it changes them, too.
+    /// Keeps the allocated cluster IP and node ports if the update omits them. Releases them if they are
+    /// unchanged and the new type does not use them.
     ///
     /// Source: kubernetes/kubernetes:pkg/registry/core/service/strategy.go, `patchAllocatedValues`
     /// `dropTypeDependentFields`.
@@ -263,7 +263,7 @@ impl Describe for Service {
         let has_address = |kind| kind != ServiceType::ExternalName;
         let has_node_ports =
             |kind| matches!(kind, ServiceType::NodePort | ServiceType::LoadBalancer);
-        self.keep_health_port(stored);
+        self.keep_health_check_node_port(stored);
         let (new, old) = (&mut self.spec, &stored.spec);
         if !has_address(new.kind) && new.cluster_ip == old.cluster_ip {
             new.cluster_ip = Str::new();
@@ -272,21 +272,21 @@ impl Describe for Service {
         }
         let ports = || old.ports.iter().map(|port| port.node_port);
         let unchanged = new.ports.iter().map(|port| port.node_port).eq(ports());
-        for (place, port) in new.ports.iter_mut().enumerate() {
+        for (index, port) in new.ports.iter_mut().enumerate() {
             if has_node_ports(new.kind) && port.node_port == 0 {
-                let same = old.ports.get(place).filter(|old| old.port == port.port);
+                let same = old.ports.get(index).filter(|old| old.port == port.port);
                 port.node_port = same.map_or(0, |old| old.node_port);
             } else if !has_node_ports(new.kind) && unchanged {
                 port.node_port = 0;
             }
         }
-        service_defaults::follow_cluster_ip(self, stored);
-        self.leave_type_of(stored);
+        service_defaults::normalize_cluster_ips(self, stored);
+        self.drop_type_dependent_fields(stored);
     }
 
     fn complete(this: &mut Arc<Self>) {
-        defaulting::service(this);
-        service_defaults::complete(this);
+        defaulting::default_service(this);
+        service_defaults::apply_defaults(this);
     }
 
     fn check(&self, errors: &mut Vec<FieldError>) {
@@ -300,7 +300,7 @@ impl Describe for Service {
 }
 
 impl Describe for EndpointSlice {
-    const FACTS: Facts = facts!(
+    const FACTS: KindMetadata = facts!(
         EndpointSlice,
         "endpointslices",
         [],
@@ -312,9 +312,9 @@ impl Describe for EndpointSlice {
     );
     const COLUMNS: &'static [Column<Self>] = &[
         Column::NAME,
-        Column::new("AddressType", |it, _| it.address_type.to_string()),
-        Column::new("Ports", |it, _| {
-            printer_columns::some(it.ports.iter().map(|port| {
+        Column::new("AddressType", |slice, _| slice.address_type.to_string()),
+        Column::new("Ports", |slice, _| {
+            printer_columns::format_first_three(slice.ports.iter().map(|port| {
                 match (port.port, port.name.as_str()) {
                     (0, "") => "*".to_owned(),
                     (0, name) => name.to_owned(),
@@ -322,9 +322,13 @@ impl Describe for EndpointSlice {
                 }
             }))
         }),
-        Column::new("Endpoints", |it, _| {
-            printer_columns::some(
-                it.endpoints.iter().flat_map(|end| &end.addresses).map(ToString::to_string),
+        Column::new("Endpoints", |slice, _| {
+            printer_columns::format_first_three(
+                slice
+                    .endpoints
+                    .iter()
+                    .flat_map(|endpoint| &endpoint.addresses)
+                    .map(ToString::to_string),
             )
         }),
         Column::AGE,
@@ -338,35 +342,37 @@ impl Describe for EndpointSlice {
     }
 
     fn complete(this: &mut Arc<Self>) {
-        defaulting::slice(this);
+        defaulting::default_endpoint_slice(this);
     }
 
     fn check(&self, errors: &mut Vec<FieldError>) {
-        validation::service::check_slice(self, errors);
+        validation::service::check_endpoint_slice(self, errors);
     }
 }
 
-/// Where it can be reached from outside: what a cloud gave it, then what its owner states.
-fn external_ip(service: &Service, _: Time) -> String {
+/// Lists the load balancer addresses, followed by `spec.externalIPs`.
+fn format_external_ips(service: &Service, _: Time) -> String {
     let rest = &service.metadata.rest;
-    let stated = rest.at("/spec/externalIPs").and_then(Value::as_array);
-    let stated = stated.into_iter().flatten().filter_map(Value::as_str);
+    let external = rest.at("/spec/externalIPs").and_then(Value::as_array);
+    let external = external.into_iter().flatten().filter_map(Value::as_str);
     match service.spec.kind {
         ServiceType::ExternalName => service.spec.external_name.to_string(),
         ServiceType::LoadBalancer => {
-            let all: Vec<&str> =
-                printer_columns::balancers(rest).into_iter().chain(stated).collect();
-            // No cloud has given it an address, or not yet.
-            if all.is_empty() { "<pending>".to_owned() } else { all.join(",") }
+            let addresses: Vec<&str> = printer_columns::load_balancer_addresses(rest)
+                .into_iter()
+                .chain(external)
+                .collect();
+            // No load balancer address has been assigned yet.
+            if addresses.is_empty() { "<pending>".to_owned() } else { addresses.join(",") }
         }
         ServiceType::ClusterIP | ServiceType::NodePort => {
-            printer_columns::or_none(&stated.collect::<Vec<_>>().join(","))
+            printer_columns::or_none(&external.collect::<Vec<_>>().join(","))
         }
     }
 }
 
-/// `80:30080/TCP,443/TCP`
-fn ports(service: &Service, _: Time) -> String {
+/// Formats the ports like `80:30080/TCP,443/TCP`.
+fn format_ports(service: &Service, _: Time) -> String {
     let port = |port: &ServicePort| match port.node_port {
         0 => format!("{}/{}", port.port, port.protocol),
         node_port => format!("{}:{node_port}/{}", port.port, port.protocol),

@@ -1,7 +1,6 @@
 //! A Service's traffic settings and the load balancer addresses that a cloud assigned.
 //!
-//! Few Services say any of it, so these fields have no room of their own in the type: they rest with
-//! what is left over of the object, and are read from there.
+//! Few Services set these fields, so they are not part of the type and are read from the object's raw JSON.
 //!
 //! Source: kubernetes/kubernetes:staging/src/k8s.io/api/core/v1/types.go `ServiceSpec`
 //! `ServiceStatus`.
@@ -15,46 +14,49 @@ use crate::api::meta::{ObjectKey, Str};
 use crate::api::service::{Endpoint, Service, ServiceType};
 use crate::kernel::Span;
 
-/// How long a client stays with its pod if nobody says.
+#[doc(hidden)]
+pub use crate::aliases::networking_service_traffic_settings::*;
+
+/// The default timeout of `ClientIP` session affinity.
 /// Source: kubernetes/kubernetes:staging/src/k8s.io/api/core/v1/types.go
 /// `DefaultClientIPServiceAffinitySeconds`.
-pub(crate) const AFFINITY: Span = Span::hours(3);
+pub(crate) const DEFAULT_AFFINITY_TIMEOUT: Span = Span::hours(3);
 
-/// Whether the endpoints of a Service are shared out among the zones, and what that was called first.
+/// The legacy and current annotations for topology-aware routing.
 const TOPOLOGY_MODE: [&str; 2] =
     ["service.kubernetes.io/topology-aware-hints", "service.kubernetes.io/topology-mode"];
 
-/// Where the names of a cluster's Services end.
+/// The DNS suffix of Services.
 const DOMAIN: &str = ".svc.cluster.local";
 
 impl Service {
-    fn said(&self, field: &str) -> Option<&str> {
+    fn spec_string(&self, field: &str) -> Option<&str> {
         self.metadata.rest.get("spec")?.get(field)?.as_str()
     }
 
     /// `externalTrafficPolicy: Local`: connections from outside go to pods of the node they reach.
     #[must_use]
     pub fn keeps_outside_local(&self) -> bool {
-        self.said("externalTrafficPolicy") == Some("Local")
+        self.spec_string("externalTrafficPolicy") == Some("Local")
     }
 
     /// `internalTrafficPolicy: Local`: connections from a node go to its own pods only.
     #[must_use]
     pub fn keeps_inside_local(&self) -> bool {
-        self.said("internalTrafficPolicy") == Some("Local")
+        self.spec_string("internalTrafficPolicy") == Some("Local")
     }
 
-    /// Keeps the port where a balancer asks for the health of a node, unless another one is stated.
+    /// Keeps the stored `healthCheckNodePort` unless the update sets one.
     ///
     /// Source: kubernetes/kubernetes:pkg/registry/core/service/strategy.go `patchAllocatedValues`.
-    pub(crate) fn keep_health_port(&mut self, stored: &Service) {
+    pub(crate) fn keep_health_check_node_port(&mut self, stored: &Service) {
         const PORT: &str = "healthCheckNodePort";
-        let needs_one =
-            |own: &Service| own.spec.kind == ServiceType::LoadBalancer && own.keeps_outside_local();
-        let port = |own: &Service| {
-            own.metadata.rest.get("spec")?.get(PORT).filter(|port| **port != 0).cloned()
+        let needs_port =
+            |svc: &Service| svc.spec.kind == ServiceType::LoadBalancer && svc.keeps_outside_local();
+        let port = |svc: &Service| {
+            svc.metadata.rest.get("spec")?.get(PORT).filter(|port| **port != 0).cloned()
         };
-        if !needs_one(self) || !needs_one(stored) || port(self).is_some() {
+        if !needs_port(self) || !needs_port(stored) || port(self).is_some() {
             return;
         }
         let spec = self.metadata.rest.get("spec").cloned();
@@ -64,27 +66,27 @@ impl Service {
         }
     }
 
-    /// Takes out what only the type of `stored` could make use of, unless it was changed, too.
+    /// Removes unchanged fields that the new Service type does not use.
     ///
     /// Source: kubernetes/kubernetes:pkg/registry/core/service/strategy.go `dropTypeDependentFields`.
-    pub(crate) fn leave_type_of(&mut self, stored: &Service) {
+    pub(crate) fn drop_type_dependent_fields(&mut self, stored: &Service) {
         let kind = self.spec.kind;
         let Some(Value::Object(mut spec)) = self.metadata.rest.get("spec").cloned() else { return };
         let is_balanced = kind == ServiceType::LoadBalancer;
         let is_local = spec.get("externalTrafficPolicy").and_then(Value::as_str) == Some("Local");
         let has_address = kind != ServiceType::ExternalName;
-        let is_outside = has_address && self.is_on_nodes();
+        let is_external = has_address && self.is_on_nodes();
         for (field, is_used) in [
             ("allocateLoadBalancerNodePorts", is_balanced),
             ("clusterIPs", has_address),
-            ("externalTrafficPolicy", is_outside),
+            ("externalTrafficPolicy", is_external),
             ("healthCheckNodePort", is_balanced && is_local),
             ("internalTrafficPolicy", has_address),
             ("ipFamilies", has_address),
             ("ipFamilyPolicy", has_address),
             ("loadBalancerClass", is_balanced),
         ] {
-            let before = stored.metadata.rest.get("spec").and_then(|own| own.get(field));
+            let before = stored.metadata.rest.get("spec").and_then(|spec| spec.get(field));
             if !is_used && spec.get(field) == before {
                 spec.remove(field);
             }
@@ -92,26 +94,25 @@ impl Service {
         self.metadata.rest.set("spec", (!spec.is_empty()).then_some(Value::Object(spec)));
     }
 
-    /// How long a client stays with the pod it was sent to; none when every connection is on its own.
+    /// Returns the session affinity timeout, or `None` without `ClientIP` affinity.
     #[must_use]
     pub fn affinity(&self) -> Option<Span> {
         if self.spec.session_affinity != "ClientIP" {
             return None;
         }
-        let said = self.metadata.rest.at("/spec/sessionAffinityConfig/clientIP/timeoutSeconds");
-        Some(said.and_then(Value::as_u64).map_or(AFFINITY, Span::secs))
+        let timeout = self.metadata.rest.at("/spec/sessionAffinityConfig/clientIP/timeoutSeconds");
+        Some(timeout.and_then(Value::as_u64).map_or(DEFAULT_AFFINITY_TIMEOUT, Span::secs))
     }
 
-    /// Whether nodes take connections to it from outside: on a port of every node, or at `externalIPs`.
+    /// Whether the Service accepts external traffic through node ports or `externalIPs`.
     #[must_use]
     pub fn is_on_nodes(&self) -> bool {
         let addresses = || self.metadata.rest.at("/spec/externalIPs").and_then(Value::as_array);
         matches!(self.spec.kind, ServiceType::NodePort | ServiceType::LoadBalancer)
-            || addresses().is_some_and(|own| !own.is_empty())
+            || addresses().is_some_and(|ips| !ips.is_empty())
     }
 
-    /// The Service of this cluster for which an `ExternalName` is another name; none where its name
-    /// leads elsewhere.
+    /// Returns the in-cluster Service that an `ExternalName` points to, if any.
     #[must_use]
     pub fn alias_inside(&self) -> Option<ObjectKey> {
         if self.spec.kind != ServiceType::ExternalName {
@@ -122,29 +123,30 @@ impl Service {
         Some(ObjectKey::new(namespace, name))
     }
 
-    /// The addresses outside that a cloud gave it.
+    /// Returns the load balancer addresses from the status.
     pub fn ingress(&self) -> impl Iterator<Item = &str> {
         let list = self.metadata.rest.at("/status/loadBalancer/ingress").and_then(Value::as_array);
-        let name = |own: &'_ Value| own.get("ip").or_else(|| own.get("hostname")).is_some();
-        let own = list.into_iter().flatten().filter(move |own| name(own));
-        own.filter_map(|own| own.get("ip").or_else(|| own.get("hostname"))?.as_str())
+        let has_address =
+            |entry: &'_ Value| entry.get("ip").or_else(|| entry.get("hostname")).is_some();
+        let entries = list.into_iter().flatten().filter(move |entry| has_address(entry));
+        entries.filter_map(|entry| entry.get("ip").or_else(|| entry.get("hostname"))?.as_str())
     }
 
-    /// Writes the address that a cloud gave it into its status, or takes it out.
+    /// Sets or clears the load balancer address in the status.
     pub fn set_ingress(&mut self, address: Option<&str>) {
         let status =
             address.map(|ip| json!({"loadBalancer": {"ingress": [{"ip": ip, "ipMode": "VIP"}]}}));
         self.metadata.rest.set("status", status);
     }
 
-    /// `topology-mode: Auto`: its endpoints are shared out among the zones by their CPU.
+    /// Whether `topology-mode: Auto` is set, which allocates endpoints to zones in proportion to CPU.
     ///
     /// Source: kubernetes/endpointslice:utils.go `hintsEnabled`.
     #[must_use]
     pub fn shares_out_by_zone(&self) -> bool {
         let annotations = &self.metadata.annotations;
-        let said = TOPOLOGY_MODE.iter().find_map(|key| annotations.get(key));
-        said.is_some_and(|said| said == "Auto" || said == "auto")
+        let mode = TOPOLOGY_MODE.iter().find_map(|key| annotations.get(key));
+        mode.is_some_and(|mode| mode == "Auto" || mode == "auto")
     }
 
     /// The hints for an endpoint that `trafficDistribution` asks for; `PreferClose` is the older name
@@ -153,7 +155,7 @@ impl Service {
     /// Source: kubernetes/endpointslice:trafficdist/trafficdist.go.
     #[must_use]
     pub fn hints_for(&self, endpoint: &Endpoint) -> Hints {
-        let for_node = match self.said("trafficDistribution") {
+        let for_node = match self.spec_string("trafficDistribution") {
             Some("PreferSameNode") => true,
             Some("PreferClose" | "PreferSameZone") => false,
             Some(_) | None => return Hints::default(),
@@ -161,21 +163,21 @@ impl Service {
         if !endpoint.conditions.ready || self.shares_out_by_zone() {
             return Hints::default();
         }
-        let one = |name: &Str| (!name.is_empty()).then(|| Place { name: name.clone() });
-        let for_zones: Vec<Place> = one(&endpoint.zone).into_iter().collect();
-        let for_nodes: Vec<Place> =
-            one(&endpoint.node_name).filter(|_| for_node).into_iter().collect();
+        let hint = |name: &Str| (!name.is_empty()).then(|| HintTarget { name: name.clone() });
+        let for_zones: Vec<HintTarget> = hint(&endpoint.zone).into_iter().collect();
+        let for_nodes: Vec<HintTarget> =
+            hint(&endpoint.node_name).filter(|_| for_node).into_iter().collect();
         let is_empty = for_zones.is_empty() && for_nodes.is_empty();
         Hints((!is_empty).then(|| Arc::new(EndpointHints { for_zones, for_nodes })))
     }
 }
 
-/// For whom an endpoint is meant first; most are for everybody.
+/// The topology hints of an endpoint. Usually empty.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(transparent)]
 pub struct Hints(Option<Arc<EndpointHints>>);
 
-/// No hint leaves no trace in what is hashed, as a field that is not written leaves none in JSON.
+/// Empty hints do not affect the hash, just as they are omitted from JSON.
 impl Hash for Hints {
     fn hash<H: Hasher>(&self, state: &mut H) {
         if let Some(hints) = &self.0 {
@@ -188,19 +190,20 @@ impl Hash for Hints {
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
 pub struct EndpointHints {
-    /// Zones.
+    /// The zones that should use the endpoint.
     #[serde(skip_serializing_if = "Vec::is_empty")]
-    pub for_zones: Vec<Place>,
-    /// Nodes.
+    pub for_zones: Vec<HintTarget>,
+    /// The nodes that should use the endpoint.
     #[serde(skip_serializing_if = "Vec::is_empty")]
-    pub for_nodes: Vec<Place>,
+    pub for_nodes: Vec<HintTarget>,
 }
 
-/// A zone or a node by its name.
+/// The zone or node that a hint refers to.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(default)]
-pub struct Place {
-    /// The name.
+#[serde(rename = "Place")]
+pub struct HintTarget {
+    /// The name of the zone or node.
     pub name: Str,
 }
 
@@ -208,43 +211,43 @@ impl Hints {
     /// A hint for one zone.
     #[must_use]
     pub fn for_zone(zone: &Str) -> Self {
-        let for_zones = vec![Place { name: zone.clone() }];
+        let for_zones = vec![HintTarget { name: zone.clone() }];
         Hints(Some(Arc::new(EndpointHints { for_zones, ..EndpointHints::default() })))
     }
 
-    /// The zones that it is meant for.
+    /// Returns the zone hints.
     #[must_use]
-    pub fn zones(&self) -> &[Place] {
+    pub fn zones(&self) -> &[HintTarget] {
         self.0.as_deref().map_or(&[], |hints| &hints.for_zones)
     }
 
-    /// The nodes that it is meant for.
+    /// Returns the node hints.
     #[must_use]
-    pub fn nodes(&self) -> &[Place] {
+    pub fn nodes(&self) -> &[HintTarget] {
         self.0.as_deref().map_or(&[], |hints| &hints.for_nodes)
     }
 
-    /// Whether there is none.
+    /// Whether there are no hints.
     #[must_use]
     pub const fn is_empty(&self) -> bool {
         self.0.is_none()
     }
 
-    /// Whether it is meant for a node; none when it has no hint for nodes.
+    /// Whether the hints include `node`, or `None` if there are no node hints.
     #[must_use]
     pub fn is_for_node(&self, node: &str) -> Option<bool> {
-        is_for(&self.0.as_ref()?.for_nodes, node)
+        contains_target(&self.0.as_ref()?.for_nodes, node)
     }
 
-    /// Whether it is meant for a zone; none when it has no hint for zones.
+    /// Whether the hints include `zone`, or `None` if there are no zone hints.
     #[must_use]
     pub fn is_for_zone(&self, zone: &str) -> Option<bool> {
-        is_for(&self.0.as_ref()?.for_zones, zone)
+        contains_target(&self.0.as_ref()?.for_zones, zone)
     }
 }
 
-fn is_for(places: &[Place], name: &str) -> Option<bool> {
-    (!places.is_empty()).then(|| places.iter().any(|place| place.name == name))
+fn contains_target(targets: &[HintTarget], name: &str) -> Option<bool> {
+    (!targets.is_empty()).then(|| targets.iter().any(|target| target.name == name))
 }
 
 #[cfg(test)]
@@ -259,46 +262,49 @@ mod tests {
     }
 
     #[test]
-    fn what_is_said_of_traffic_is_read_from_what_was_written() {
+    fn traffic_settings_are_read_from_raw_json() {
         let plain = service(json!({"spec": {"ports": [{"port": 80}]}}));
         assert!(!plain.keeps_outside_local() && !plain.keeps_inside_local());
         assert_eq!((plain.affinity(), plain.ingress().count()), (None, 0));
-        let mut own = service(json!({"spec": {
+        let mut svc = service(json!({"spec": {
             "type": "LoadBalancer", "externalTrafficPolicy": "Local", "sessionAffinity": "ClientIP",
             "sessionAffinityConfig": {"clientIP": {"timeoutSeconds": 30}},
         }}));
-        assert!(own.keeps_outside_local() && !own.keeps_inside_local());
-        assert_eq!(own.affinity(), Some(Span::secs(30)));
-        own.set_ingress(Some("203.0.113.1"));
-        assert_eq!(own.ingress().collect::<Vec<_>>(), ["203.0.113.1"]);
-        own.set_ingress(None);
-        assert_eq!(own.ingress().count(), 0);
+        assert!(svc.keeps_outside_local() && !svc.keeps_inside_local());
+        assert_eq!(svc.affinity(), Some(Span::secs(30)));
+        svc.set_ingress(Some("203.0.113.1"));
+        assert_eq!(svc.ingress().collect::<Vec<_>>(), ["203.0.113.1"]);
+        svc.set_ingress(None);
+        assert_eq!(svc.ingress().count(), 0);
     }
 
     #[test]
-    fn an_update_keeps_the_port_for_questions_about_health() {
+    fn update_keeps_the_health_check_node_port() {
         let mut spec = json!({"type": "LoadBalancer", "externalTrafficPolicy": "Local"});
-        let unstated = service(json!({"spec": spec}));
-        let mut with = |port: i32| {
+        let unset = service(json!({"spec": spec}));
+        let mut with_port = |port: i32| {
             spec["healthCheckNodePort"] = port.into();
             service(json!({"spec": spec}))
         };
-        let stored = with(30_100);
-        for (mut new, kept) in [(unstated, 30_100), (with(0), 30_100), (with(30_200), 30_200)] {
+        let stored = with_port(30_100);
+        for (mut new, expected) in
+            [(unset, 30_100), (with_port(0), 30_100), (with_port(30_200), 30_200)]
+        {
             new.prepare_for_update(&stored);
-            assert_eq!(new.metadata.rest.at("/spec/healthCheckNodePort"), Some(&json!(kept)));
+            assert_eq!(new.metadata.rest.at("/spec/healthCheckNodePort"), Some(&json!(expected)));
         }
     }
 
     #[test]
-    fn endpoints_are_hinted_for_their_zone_and_their_node() {
-        let mut end = Endpoint { node_name: "n1".into(), zone: "a".into(), ..Endpoint::default() };
-        let of = |wish: &str| service(json!({"spec": {"trafficDistribution": wish}}));
-        assert!(of("PreferSameNode").hints_for(&end).is_empty(), "it is not ready");
-        end.conditions.ready = true;
-        let hints = of("PreferSameNode").hints_for(&end);
+    fn traffic_distribution_sets_zone_and_node_hints() {
+        let mut endpoint =
+            Endpoint { node_name: "n1".into(), zone: "a".into(), ..Endpoint::default() };
+        let with_mode = |mode: &str| service(json!({"spec": {"trafficDistribution": mode}}));
+        assert!(with_mode("PreferSameNode").hints_for(&endpoint).is_empty(), "it is not ready");
+        endpoint.conditions.ready = true;
+        let hints = with_mode("PreferSameNode").hints_for(&endpoint);
         assert_eq!((hints.is_for_node("n1"), hints.is_for_zone("b")), (Some(true), Some(false)));
-        let hints = of("PreferClose").hints_for(&end);
+        let hints = with_mode("PreferClose").hints_for(&endpoint);
         assert_eq!((hints.is_for_node("n1"), hints.is_for_zone("a")), (None, Some(true)));
     }
 }

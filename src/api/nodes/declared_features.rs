@@ -2,16 +2,19 @@
 //!
 //! They matter where kubelets are older than the control plane, as in the dump of a cluster during its upgrade.
 //!
-//! Simplified: only features that are on by default. Neither a kubelet's admission nor a resize looks at them.
+//! Simplified: covers only features that are on by default. Kubelet admission and pod resizing ignore them.
 //! Source: kubernetes/component-helpers:nodedeclaredfeatures/features/registry.go, and `InferForScheduling` of each.
 
 use serde_json::Value;
 
 use crate::api::{PodSpec, Str};
 
+#[doc(hidden)]
+pub use crate::aliases::nodes_declared_features::*;
+
 const RESTART_ALL: Str = arcstr::literal!("RestartAllContainersOnContainerExits");
 
-/// What a kubelet declares since 1.36, sorted.
+/// The features that kubelets declare since 1.36, sorted.
 pub const DECLARED: [Str; 4] = [
     arcstr::literal!("ExtendWebSocketsToKubelet"),
     arcstr::literal!("InPlacePodLevelResourcesVerticalScaling"),
@@ -19,19 +22,22 @@ pub const DECLARED: [Str; 4] = [
     RESTART_ALL,
 ];
 
-/// The features that a node must declare to get such a pod.
+/// Returns the features that a node must declare to run the pod.
 #[must_use]
-pub fn required(spec: &PodSpec) -> Vec<Str> {
-    let restarts_all = |list: &str, place: usize| {
-        let rules = spec.rest.at(&format!("/{list}/{place}/restartPolicyRules"));
+pub fn required_features(spec: &PodSpec) -> Vec<Str> {
+    let restarts_all = |list: &str, index: usize| {
+        let rules = spec.rest.at(&format!("/{list}/{index}/restartPolicyRules"));
         let mut rules = rules.and_then(Value::as_array).into_iter().flatten();
         rules.any(|rule| rule["action"] == "RestartAllContainers")
     };
     let lists = [("initContainers", &spec.init_containers), ("containers", &spec.containers)];
-    let is_needed = lists.into_iter().any(|(list, all)| {
-        // Only a container with a policy of its own can have rules.
-        let mut all = all.iter().enumerate().filter(|(_, own)| own.restart_policy.is_some());
-        all.any(|(place, _)| restarts_all(list, place))
+    let is_needed = lists.into_iter().any(|(list, containers)| {
+        // Only a container with its own restart policy can have rules.
+        let mut containers = containers
+            .iter()
+            .enumerate()
+            .filter(|(_, container)| container.restart_policy.is_some());
+        containers.any(|(index, _)| restarts_all(list, index))
     });
     is_needed.then_some(RESTART_ALL).into_iter().collect()
 }

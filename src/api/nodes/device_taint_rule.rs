@@ -5,60 +5,64 @@
 use serde::{Deserialize, Serialize};
 
 use crate::api::kind_behavior::Describe;
-use crate::api::kind_metadata::{Facts, facts};
+use crate::api::kind_metadata::{KindMetadata, facts};
 use crate::api::meta::{ObjectMeta, Str, Time};
-use crate::api::name_syntax::{is_label_value, label_key_faults};
+use crate::api::name_syntax::{is_label_value, label_key_errors};
 use crate::api::printer_columns::Column;
 use crate::api::resource_claims::DeviceId;
-use crate::api::validation::{FieldError, object_meta::LABEL_VALUE};
+use crate::api::validation::{FieldError, object_meta::LABEL_VALUE_ERROR};
 
-/// What a taint of a device can do.
 const EFFECTS: [&str; 3] = ["NoExecute", "NoSchedule", "None"];
 
-/// Taints the devices that its selector means.
+/// Taints the devices that match its selector.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
 pub struct DeviceTaintRule {
-    /// Its name, which nobody refers to.
+    /// Standard object metadata.
     pub metadata: ObjectMeta,
     /// The devices and their taint.
     pub spec: DeviceTaintRuleSpec,
 }
 
-/// What a rule does.
+/// The desired state of a DeviceTaintRule.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
 pub struct DeviceTaintRuleSpec {
-    /// Which devices; none: no device.
+    /// Selects the devices to taint. If unset, no device matches.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub device_selector: Option<DeviceTaintSelector>,
-    /// What the devices get.
+    /// The taint to apply.
     pub taint: DeviceTaint,
 }
 
-/// Devices by the parts of their names; a part that is left out means any.
+/// Selects devices by driver, pool and name. An unset field matches any value.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(default)]
 pub struct DeviceTaintSelector {
-    /// Their driver.
+    /// The driver name.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub driver: Option<Str>,
-    /// Their pool.
+    /// The pool name.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub pool: Option<Str>,
-    /// Their name in the pool.
+    /// The device name within the pool.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub device: Option<Str>,
 }
 
 impl DeviceTaintRule {
-    /// Whether it taints a device.
+    /// Whether the rule selects a device.
     #[must_use]
     pub fn means(&self, id: &DeviceId) -> bool {
-        self.spec.device_selector.as_ref().is_some_and(|own| {
-            let parts =
-                [(&own.driver, &id.driver), (&own.pool, &id.pool), (&own.device, &id.device)];
-            parts.into_iter().all(|(wanted, is)| wanted.as_ref().is_none_or(|own| own == is))
+        self.spec.device_selector.as_ref().is_some_and(|selector| {
+            let parts = [
+                (&selector.driver, &id.driver),
+                (&selector.pool, &id.pool),
+                (&selector.device, &id.device),
+            ];
+            parts
+                .into_iter()
+                .all(|(filter, actual)| filter.as_ref().is_none_or(|name| name == actual))
         })
     }
 }
@@ -67,20 +71,20 @@ impl DeviceTaintRule {
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
 pub struct DeviceTaint {
-    /// The name of a label.
+    /// The taint key, in label key syntax.
     pub key: Str,
-    /// The value of a label.
+    /// The taint value, in label value syntax.
     #[serde(skip_serializing_if = "Str::is_empty")]
     pub value: Str,
-    /// `NoSchedule`, `NoExecute`, or `None`, which only tells.
+    /// `NoSchedule`, `NoExecute`, or the informational `None`.
     pub effect: Str,
-    /// Since when it counts.
+    /// The time when the taint was added.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub time_added: Option<Time>,
 }
 
 impl Describe for DeviceTaintRule {
-    const FACTS: Facts = facts!(
+    const FACTS: KindMetadata = facts!(
         DeviceTaintRule,
         "devicetaintrules",
         [],
@@ -92,12 +96,12 @@ impl Describe for DeviceTaintRule {
     );
     const COLUMNS: &'static [Column<Self>] = &[
         Column::NAME,
-        Column::new("Key", |it, _| it.spec.taint.key.to_string()),
-        Column::new("Value", |it, _| it.spec.taint.value.to_string()),
-        Column::new("Effect", |it, _| it.spec.taint.effect.to_string()),
-        Column::new("TimeAdded", |it, now| {
-            crate::api::printer_columns::since(
-                it.spec.taint.time_added.or(it.metadata.creation_timestamp),
+        Column::new("Key", |rule, _| rule.spec.taint.key.to_string()),
+        Column::new("Value", |rule, _| rule.spec.taint.value.to_string()),
+        Column::new("Effect", |rule, _| rule.spec.taint.effect.to_string()),
+        Column::new("TimeAdded", |rule, now| {
+            crate::api::printer_columns::format_age(
+                rule.spec.taint.time_added.or(rule.metadata.creation_timestamp),
                 now,
             )
         }),
@@ -111,11 +115,11 @@ impl Describe for DeviceTaintRule {
 
     fn check(&self, errors: &mut Vec<FieldError>) {
         let DeviceTaint { key, value, effect, .. } = &self.spec.taint;
-        for why in label_key_faults(key) {
-            errors.push(FieldError::invalid_text("spec.taint.key", key, &why));
+        for detail in label_key_errors(key) {
+            errors.push(FieldError::invalid_text("spec.taint.key", key, &detail));
         }
         if !is_label_value(value) {
-            errors.push(FieldError::invalid_text("spec.taint.value", value, LABEL_VALUE));
+            errors.push(FieldError::invalid_text("spec.taint.value", value, LABEL_VALUE_ERROR));
         }
         if !EFFECTS.contains(&effect.as_str()) {
             errors.push(FieldError::not_supported("spec.taint.effect", effect, &EFFECTS));

@@ -1,6 +1,7 @@
 //! Device taints: their sources, and the tolerations of claims.
 //!
-//! Simplified: they count in every version; upstream those of slices do since 1.36, those of rules since 1.37.
+//! Simplified: taints apply in every version. Upstream applies slice taints since 1.36 and rule taints since
+//! 1.37.
 //! Source: kubernetes/api:resource/v1/types.go; kubernetes/dynamic-resource-allocation:
 //! resourceclaim/devicetoleration.go.
 
@@ -11,14 +12,14 @@ use crate::api::device_taint_rule::DeviceTaint;
 use crate::api::resource_claims::DeviceId;
 use crate::api::{DeviceTaintRule, Object, Str, json_deserializer};
 
-/// The effect that ends the pods which have the device.
+/// The effect that evicts pods using the device.
 pub const NO_EXECUTE: &str = "NoExecute";
 
-/// Which taints of devices a request puts up with.
+/// Allows a request to use devices with a matching taint.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
 pub struct DeviceToleration {
-    /// The key of the taint; empty: any.
+    /// The taint key. Empty matches any key.
     #[serde(skip_serializing_if = "Str::is_empty")]
     pub key: Str,
     /// `Equal`, which is the default, or `Exists`.
@@ -27,25 +28,25 @@ pub struct DeviceToleration {
     /// The value of the taint, for `Equal`.
     #[serde(skip_serializing_if = "Str::is_empty")]
     pub value: Str,
-    /// The effect of the taint; empty: any.
+    /// The taint effect. Empty matches any effect.
     #[serde(skip_serializing_if = "Str::is_empty")]
     pub effect: Str,
-    /// For how long a taint with `NoExecute` is borne \[s\]; none: for ever.
+    /// Seconds for which a `NoExecute` taint is tolerated. Unset means forever.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub toleration_seconds: Option<i64>,
 }
 
 impl DeviceToleration {
-    /// The tolerations of a request, as it was written.
+    /// Parses the tolerations of a device request.
     #[must_use]
     pub fn of(request: &Value) -> Vec<DeviceToleration> {
         request
             .get("tolerations")
-            .and_then(|own| json_deserializer::read(own).ok())
+            .and_then(|json| json_deserializer::read(json).ok())
             .unwrap_or_default()
     }
 
-    /// Whether it covers `taint`.
+    /// Whether this toleration matches `taint`.
     #[must_use]
     pub fn tolerates(&self, taint: &DeviceTaint) -> bool {
         (self.effect.is_empty() || self.effect == taint.effect)
@@ -54,20 +55,20 @@ impl DeviceToleration {
     }
 }
 
-/// The taints of a device: those in its `entry` of a slice, and those of the rules that mean it.
+/// Returns a device's taints from its slice `entry` and from matching rules.
 #[must_use]
 pub fn taints_of(id: &DeviceId, entry: &Value, rules: &[&Object]) -> Vec<DeviceTaint> {
-    let own = entry.get("taints").and_then(|own| json_deserializer::read(own).ok());
-    let mut taints: Vec<DeviceTaint> = own.unwrap_or_default();
-    let rules = rules.iter().filter_map(|own| own.as_kind::<DeviceTaintRule>());
-    taints.extend(rules.filter(|own| own.means(id)).map(|own| own.spec.taint.clone()));
+    let listed = entry.get("taints").and_then(|json| json_deserializer::read(json).ok());
+    let mut taints: Vec<DeviceTaint> = listed.unwrap_or_default();
+    let rules = rules.iter().filter_map(|rule| rule.as_kind::<DeviceTaintRule>());
+    taints.extend(rules.filter(|rule| rule.means(id)).map(|rule| rule.spec.taint.clone()));
     taints
 }
 
 /// Whether a request with these tolerations can get a device with these taints.
 #[must_use]
 pub fn can_be_allocated(taints: &[DeviceTaint], tolerations: &[DeviceToleration]) -> bool {
-    let mut barring =
-        taints.iter().filter(|own| ["NoSchedule", NO_EXECUTE].contains(&&*own.effect));
-    barring.all(|taint| tolerations.iter().any(|own| own.tolerates(taint)))
+    let mut blocking =
+        taints.iter().filter(|taint| ["NoSchedule", NO_EXECUTE].contains(&&*taint.effect));
+    blocking.all(|taint| tolerations.iter().any(|toleration| toleration.tolerates(taint)))
 }

@@ -1,11 +1,11 @@
 //! Dynamic resource allocation (DRA): a pod's ResourceClaims, their requests and their allocations.
 //!
-//! ResourceClaims, their templates, DeviceClasses and ResourceSlices are kept as they were written; here
-//! is what components read in them.
+//! ResourceClaims, their templates, DeviceClasses and ResourceSlices are stored as raw JSON. This module
+//! reads the fields that components use.
 //!
-//! Simplified: a pod's status does not list the claims that were made for it; the annotation in the claim
-//! says so, by which upstream's controller finds them, too. Devices that are divided, shared or
-//! that must be made ready first are taken as whole, free and ready ones.
+//! Simplified: a pod's status does not list its generated claims. They are found by annotation, as upstream's
+//! controller also does. Partitioned or shared devices, and those that need preparation, are treated as
+//! whole, free and ready.
 //! Source: kubernetes/api:resource/v1/types.go; kubernetes/dynamic-resource-allocation:resourceclaim.
 
 use serde::Deserialize;
@@ -16,15 +16,18 @@ use crate::api::json_deserializer;
 use crate::api::pod::NodeSelector;
 use crate::api::{Kind, Object, ObjectKey, Pod, Str, Uid};
 
-/// Which of a pod's wishes a claim was made for.
+#[doc(hidden)]
+pub use crate::aliases::nodes_dra_resource_claims::*;
+
+/// The annotation that names the pod's `resourceClaims` entry for which a claim was generated.
 /// Source: kubernetes/kubernetes:pkg/controller/resourceclaim/controller.go `podResourceClaimAnnotation`.
 pub const POD_CLAIM_NAME: Str = arcstr::literal!("resource.kubernetes.io/pod-claim-name");
 
-/// Marks the claim that the scheduler has made for the extended resources of a pod.
+/// Marks the claim that the scheduler creates for a pod's extended resources.
 /// Source: kubernetes/api:resource/v1/types.go `ExtendedResourceClaimAnnotation`.
 pub const EXTENDED_CLAIM: Str = arcstr::literal!("resource.kubernetes.io/extended-resource-claim");
 
-/// So many pods can share a claim.
+/// The maximum number of pods that can share a claim.
 /// Source: kubernetes/api:resource/v1/types.go `ResourceClaimReservedForMaxSize`.
 const RESERVED_MAX: usize = 256;
 
@@ -32,33 +35,34 @@ const RESERVED_MAX: usize = 256;
 #[derive(Clone, Debug, Default, PartialEq, Eq, Deserialize)]
 #[serde(default, rename_all = "camelCase")]
 pub struct PodClaim {
-    /// Its name in the pod.
+    /// The name of the entry within the pod.
     pub name: Str,
-    /// The claim, when it stands alone.
+    /// The name of an existing ResourceClaim.
     pub resource_claim_name: Str,
-    /// The template by which the pod gets a claim of its own.
+    /// The name of the template from which the pod's claim is generated.
     pub resource_claim_template_name: Str,
 }
 
-/// One device of a machine.
+/// Identifies a device.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Deserialize)]
 #[serde(default)]
 pub struct DeviceId {
-    /// Who looks after it: `gpu.example.com`.
+    /// The driver name, such as `gpu.example.com`.
     pub driver: Str,
-    /// Usually the name of the machine.
+    /// The pool name, usually that of the node.
     pub pool: Str,
-    /// Its name there.
+    /// The device name within the pool.
     pub device: Str,
 }
 
-/// What a claim has got.
+/// The allocation of a ResourceClaim.
 #[derive(Clone, Debug, Default, Deserialize)]
 #[serde(default, rename_all = "camelCase")]
-pub struct Allocated {
-    /// The devices.
+#[serde(rename = "Allocated")]
+pub struct AllocationResult {
+    /// The allocated devices.
     pub devices: AllocatedDevices,
-    /// Where they can be reached; none: everywhere.
+    /// The nodes that can access the devices. Unset means all nodes.
     pub node_selector: Option<NodeSelector>,
 }
 
@@ -66,39 +70,39 @@ pub struct Allocated {
 #[derive(Clone, Debug, Default, Deserialize)]
 #[serde(default)]
 pub struct AllocatedDevices {
-    /// Each with the request that it is for.
+    /// One entry for each allocated device.
     pub results: Vec<AllocatedDevice>,
 }
 
-/// A device that was given to a claim.
+/// A device allocated to a claim.
 #[derive(Clone, Debug, Default, Deserialize)]
 #[serde(default, rename_all = "camelCase")]
 pub struct AllocatedDevice {
-    /// For which request.
+    /// The name of the request that the device satisfies.
     pub request: Str,
-    /// Which device.
+    /// The allocated device.
     #[serde(flatten)]
     pub id: DeviceId,
-    /// Somebody only looks after it, and others can have it besides.
+    /// Whether this is admin access, which leaves the device available to other claims.
     pub admin_access: bool,
-    /// What its request puts up with.
+    /// The tolerations of the request.
     pub tolerations: Vec<DeviceToleration>,
 }
 
-/// What one driver offers on a machine.
+/// The devices that one driver publishes on a node.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Offer {
+pub struct DriverDevices {
     /// The driver: `gpu.example.com`.
     pub driver: Str,
-    /// The entries of its slice, `spec.devices`.
+    /// The `spec.devices` entries of the ResourceSlice.
     pub devices: Vec<Value>,
 }
 
-impl Offer {
-    /// The slice in which a machine offers it.
+impl DriverDevices {
+    /// Builds the ResourceSlice that publishes the devices on `node`.
     ///
-    /// Simplified: a driver names it with five random letters, and makes several when there are many
-    /// devices.
+    /// Simplified: a real driver adds five random characters to the name and splits many devices across
+    /// several slices.
     #[must_use]
     pub fn slice(&self, node: &str) -> Option<Object> {
         let driver = self.driver.as_str();
@@ -116,19 +120,19 @@ impl Offer {
 #[must_use]
 pub fn pod_claims(pod: &Pod) -> Vec<PodClaim> {
     let claims = pod.spec.rest.get("resourceClaims");
-    claims.and_then(|own| json_deserializer::read(own).ok()).unwrap_or_default()
+    claims.and_then(|json| json_deserializer::read(json).ok()).unwrap_or_default()
 }
 
-/// Whether a claim was made for this wish of the pod.
+/// Whether a claim was generated for this `resourceClaims` entry of the pod.
 #[must_use]
-pub fn is_made_for(claim: &Object, pod: &Pod, wish: &PodClaim) -> bool {
+pub fn is_generated_for(claim: &Object, pod: &Pod, pod_claim: &PodClaim) -> bool {
     let meta = claim.meta();
     claim.kind() == Kind::ResourceClaim
         && meta.controller().is_some_and(|owner| owner.uid == pod.metadata.uid)
-        && meta.annotations.get(&POD_CLAIM_NAME) == Some(&wish.name)
+        && meta.annotations.get(&POD_CLAIM_NAME) == Some(&pod_claim.name)
 }
 
-/// Whether a claim was made for the extended resources of the pod.
+/// Whether a claim was created for the pod's extended resources.
 #[must_use]
 pub fn is_extended_claim_of(claim: &Object, pod: &Pod) -> bool {
     let meta = claim.meta();
@@ -137,28 +141,28 @@ pub fn is_extended_claim_of(claim: &Object, pod: &Pod) -> bool {
         && meta.annotations.get(&EXTENDED_CLAIM).is_some()
 }
 
-/// What a claim has got; none: nothing yet.
+/// Returns a claim's allocation, or `None` if it is not allocated.
 #[must_use]
-pub fn allocated(claim: &Object) -> Option<Allocated> {
+pub fn claim_allocation(claim: &Object) -> Option<AllocationResult> {
     let allocation = claim.meta().rest.at("/status/allocation")?;
     json_deserializer::read(allocation).ok()
 }
 
-/// The pods that a claim is kept for, by identity.
+/// Returns the UIDs of the pods for which a claim is reserved.
 #[must_use]
 pub fn reserved_for(claim: &Object) -> Vec<Uid> {
-    let all = claim.meta().rest.at("/status/reservedFor").and_then(Value::as_array);
-    let uid = |own: &Value| Uid::deserialize(own.get("uid")?).ok();
-    all.into_iter().flatten().filter_map(uid).collect()
+    let consumers = claim.meta().rest.at("/status/reservedFor").and_then(Value::as_array);
+    let uid = |json: &Value| Uid::deserialize(json.get("uid")?).ok();
+    consumers.into_iter().flatten().filter_map(uid).collect()
 }
 
-/// Whether one pod more can have a claim.
+/// Whether a claim can be reserved for another pod.
 #[must_use]
 pub fn can_be_reserved(claim: &Object) -> bool {
     reserved_for(claim).len() < RESERVED_MAX
 }
 
-/// The claim with another status.
+/// Returns a copy of the claim with the given status.
 #[must_use]
 pub fn with_status(claim: &Object, status: Option<Value>) -> Object {
     let mut claim = claim.clone();
@@ -166,16 +170,16 @@ pub fn with_status(claim: &Object, status: Option<Value>) -> Object {
     claim
 }
 
-/// The entry by which a claim is kept for a pod.
+/// Builds the `reservedFor` entry for a pod.
 #[must_use]
 pub fn reservation(pod: &Pod) -> Value {
     let uid = pod.metadata.uid.to_string();
     serde_json::json!({"resource": "pods", "name": pod.metadata.name.as_str(), "uid": uid})
 }
 
-/// The claim that a wish of a pod names by itself; none for one that is made for it.
+/// Returns the key of the claim that an entry references by name, or `None` if it uses a template.
 #[must_use]
-pub fn named(pod: &Pod, wish: &PodClaim) -> Option<ObjectKey> {
-    let name = &wish.resource_claim_name;
+pub fn referenced_claim(pod: &Pod, pod_claim: &PodClaim) -> Option<ObjectKey> {
+    let name = &pod_claim.resource_claim_name;
     (!name.is_empty()).then(|| ObjectKey::new(pod.metadata.namespace.clone(), name.clone()))
 }

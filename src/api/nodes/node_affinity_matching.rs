@@ -1,48 +1,51 @@
 //! Matches a pod's node selector and its required and preferred node affinity against nodes.
 //!
-//! The scheduler, the kubelet's admission and (later) DaemonSets all ask this; they ask it here.
-//! Terms are ORed, the requirements of a term are ANDed, a term without requirements matches
-//! nothing, and a term that is not well formed matches nothing either.
+//! Used by the scheduler, kubelet admission and DaemonSets. Terms are ORed, and the requirements of a term
+//! are ANDed. An empty or malformed term matches nothing.
 
 use std::sync::Arc;
 
 use crate::api::label_selector_parser::{RequirementError, SelectorRequirement};
-use crate::api::labels::{Labels, Operator, Requirement};
+use crate::api::labels::{LabelRequirement, Labels, Operator};
 use crate::api::pod::{
     Affinity, NodeAffinity, NodeSelector, NodeSelectorTerm, PodSpec, PreferredSchedulingTerm,
 };
 
-/// The one node field that selectors can name.
+#[doc(hidden)]
+pub use crate::aliases::nodes_node_affinity_matching::*;
+
+/// The only node field that selectors support.
 const NAME_FIELD: &str = "metadata.name";
 
-/// What is wrong with a field of a selector.
+/// An invalid field of a node selector.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct FieldError {
-    /// Where: `[0].matchFields[0].values`.
+pub struct NodeSelectorError {
+    /// The field path, such as `[0].matchFields[0].values`.
     pub field: String,
     /// `Invalid` or `NotSupported`.
     pub kind: &'static str,
-    /// In words.
+    /// A human-readable description.
     pub detail: &'static str,
 }
 
-/// Where a pod *must* run: its `nodeSelector` and its required node affinity, read once.
+/// A pod's `nodeSelector` and required node affinity, parsed once.
 ///
 /// Source: k8s.io/component-helpers `nodeaffinity.GetRequiredNodeAffinity`.
 #[derive(Clone, Debug, Default)]
 pub struct RequiredNodeAffinity {
     node_selector: Labels,
-    /// The affinity, and which of its required terms can match at all.
+    /// The affinity and the indexes of its valid required terms.
     terms: Option<(Arc<Affinity>, Vec<usize>)>,
 }
 
 impl RequiredNodeAffinity {
-    /// What `spec` demands.
+    /// Extracts the node requirements of `spec`.
     #[must_use]
     pub fn of(spec: &PodSpec) -> Self {
-        let affinity = spec.affinity.as_ref().filter(|affinity| required(affinity).is_some());
+        let affinity =
+            spec.affinity.as_ref().filter(|affinity| required_selector(affinity).is_some());
         let terms = affinity.map(|affinity| {
-            let usable = required(affinity).map(usable_terms).unwrap_or_default();
+            let usable = required_selector(affinity).map(usable_terms).unwrap_or_default();
             (Arc::clone(affinity), usable)
         });
         RequiredNodeAffinity { node_selector: spec.node_selector.clone(), terms }
@@ -61,44 +64,45 @@ impl RequiredNodeAffinity {
             return false;
         }
         let Some((affinity, usable)) = &self.terms else { return true };
-        let terms = required(affinity).map_or(&[][..], |selector| &selector.node_selector_terms);
+        let terms =
+            required_selector(affinity).map_or(&[][..], |selector| &selector.node_selector_terms);
         usable.iter().any(|index| terms[*index].matches(name, labels))
     }
 
-    /// The nodes that the required terms name by `metadata.name`, when every term names some:
-    /// no other node can match. A term that names two different nodes matches none.
+    /// If every required term selects by `metadata.name`, returns those names; no other node can match. A
+    /// term that requires two different names matches nothing.
     ///
     /// Source: kubernetes/kubernetes:pkg/scheduler/framework/plugins/nodeaffinity, `PreFilter`.
     #[must_use]
     pub fn named_nodes(&self) -> Option<Vec<crate::api::Str>> {
         let (affinity, _) = self.terms.as_ref()?;
-        let terms = &required(affinity)?.node_selector_terms;
-        let mut all = Vec::new();
+        let terms = &required_selector(affinity)?.node_selector_terms;
+        let mut names = Vec::new();
         for term in terms {
-            let mut of_term: Option<Vec<crate::api::Str>> = None;
-            let by_name =
-                |field: &&Requirement| field.key == NAME_FIELD && field.operator == Operator::In;
+            let mut term_names: Option<Vec<crate::api::Str>> = None;
+            let by_name = |field: &&LabelRequirement| {
+                field.key == NAME_FIELD && field.operator == Operator::In
+            };
             for field in term.match_fields.iter().filter(by_name) {
-                of_term = Some(match of_term {
+                term_names = Some(match term_names {
                     None => field.values.clone(),
-                    Some(known) => {
-                        known.into_iter().filter(|name| field.values.contains(name)).collect()
+                    Some(previous) => {
+                        previous.into_iter().filter(|name| field.values.contains(name)).collect()
                     }
                 });
             }
-            all.extend(of_term?);
+            names.extend(term_names?);
         }
         if terms.is_empty() {
             return None;
         }
-        all.sort();
-        all.dedup();
-        Some(all)
+        names.sort();
+        names.dedup();
+        Some(names)
     }
 }
 
-/// The required part of an affinity.
-fn required(affinity: &Arc<Affinity>) -> Option<&NodeSelector> {
+fn required_selector(affinity: &Arc<Affinity>) -> Option<&NodeSelector> {
     let node: &NodeAffinity = affinity.node_affinity.as_ref()?;
     node.required_during_scheduling_ignored_during_execution.as_ref()
 }
@@ -121,9 +125,9 @@ impl NodeSelector {
             .any(|index| self.node_selector_terms[*index].matches(name, labels))
     }
 
-    /// What is not well formed.
+    /// Returns the selector's validation errors.
     #[must_use]
-    pub fn errors(&self) -> Vec<FieldError> {
+    pub fn errors(&self) -> Vec<NodeSelectorError> {
         let terms = self.node_selector_terms.iter().enumerate();
         terms.flat_map(|(i, term)| term.errors(&format!("nodeSelectorTerms[{i}]"))).collect()
     }
@@ -140,27 +144,27 @@ impl NodeSelectorTerm {
     #[must_use]
     pub fn matches(&self, name: &str, labels: &Labels) -> bool {
         !self.is_empty()
-            && self.match_expressions.iter().all(|wanted| wanted.matches(labels))
-            && self.match_fields.iter().all(|wanted| {
-                let value = if wanted.key == NAME_FIELD { name } else { "" };
-                wanted.matches_value(Some(value))
+            && self.match_expressions.iter().all(|requirement| requirement.matches(labels))
+            && self.match_fields.iter().all(|requirement| {
+                let value = if requirement.key == NAME_FIELD { name } else { "" };
+                requirement.matches_value(Some(value))
             })
     }
 
-    /// What is not well formed, each with its place below `path`.
+    /// Returns the term's validation errors, with field paths under `path`.
     #[must_use]
-    pub fn errors(&self, path: &str) -> Vec<FieldError> {
+    pub fn errors(&self, path: &str) -> Vec<NodeSelectorError> {
         let mut errors = Vec::new();
-        for (i, wanted) in self.match_expressions.iter().enumerate() {
-            let place = format!("{path}.matchExpressions[{i}]");
-            errors.extend(checked_requirement(wanted, &place).err());
+        for (i, requirement) in self.match_expressions.iter().enumerate() {
+            let item_path = format!("{path}.matchExpressions[{i}]");
+            errors.extend(checked_requirement(requirement, &item_path).err());
         }
-        for (i, wanted) in self.match_fields.iter().enumerate() {
-            let place = format!("{path}.matchFields[{i}]");
-            if !matches!(wanted.operator, Operator::In | Operator::NotIn) {
-                errors.push(unsupported_operator(&place));
-            } else if wanted.values.len() != 1 {
-                errors.push(invalid(format!("{place}.values"), "must have one element"));
+        for (i, requirement) in self.match_fields.iter().enumerate() {
+            let item_path = format!("{path}.matchFields[{i}]");
+            if !matches!(requirement.operator, Operator::In | Operator::NotIn) {
+                errors.push(unsupported_operator(&item_path));
+            } else if requirement.values.len() != 1 {
+                errors.push(invalid(format!("{item_path}.values"), "must have one element"));
             }
         }
         errors
@@ -184,15 +188,15 @@ pub fn preferred_weight(terms: &[PreferredSchedulingTerm], name: &str, labels: &
     matching.map(|term| i64::from(term.weight)).sum()
 }
 
-/// What is not well formed in preferred terms (terms that cannot count are not looked at).
+/// Returns the validation errors of preferred terms, skipping empty and zero-weight ones.
 #[must_use]
-pub fn preferred_errors(terms: &[PreferredSchedulingTerm]) -> Vec<FieldError> {
-    let counting = terms.iter().enumerate().filter(|(_, term)| term.counts());
-    counting.flat_map(|(i, term)| term.preference.errors(&format!("[{i}]"))).collect()
+pub fn preferred_errors(terms: &[PreferredSchedulingTerm]) -> Vec<NodeSelectorError> {
+    let effective = terms.iter().enumerate().filter(|(_, term)| term.counts());
+    effective.flat_map(|(i, term)| term.preference.errors(&format!("[{i}]"))).collect()
 }
 
 impl Operator {
-    /// The operator as node selectors spell it.
+    /// Parses a node selector operator.
     #[must_use]
     pub fn named(name: &str) -> Option<Operator> {
         Some(match name {
@@ -206,7 +210,7 @@ impl Operator {
         })
     }
 
-    /// The operator as typed selectors name it.
+    /// Returns the operator's name in label selector syntax.
     const fn selector_name(self) -> &'static str {
         match self {
             Operator::In => "in",
@@ -219,36 +223,37 @@ impl Operator {
     }
 }
 
-/// One requirement on labels, checked.
+/// Validates a requirement and converts it to a selector requirement.
 ///
 /// Errors: the field below `path` that is not well formed.
 /// Source: k8s.io/component-helpers `nodeSelectorRequirementsAsSelector`.
 pub fn checked_requirement(
-    wanted: &Requirement,
+    requirement: &LabelRequirement,
     path: &str,
-) -> Result<SelectorRequirement, FieldError> {
-    SelectorRequirement::new(&wanted.key, wanted.operator.selector_name(), &wanted.values).map_err(
-        |error| match error {
-            RequirementError::Invalid(field) => {
-                invalid(format!("{path}.{field}"), "not well formed")
-            }
-            RequirementError::NotSupported(_) => unsupported_operator(path),
-        },
+) -> Result<SelectorRequirement, NodeSelectorError> {
+    SelectorRequirement::new(
+        &requirement.key,
+        requirement.operator.selector_name(),
+        &requirement.values,
     )
+    .map_err(|error| match error {
+        RequirementError::Invalid(field) => invalid(format!("{path}.{field}"), "not well formed"),
+        RequirementError::NotSupported(_) => unsupported_operator(path),
+    })
 }
 
-/// An operator that nobody knows.
+/// Builds the error for an unknown operator.
 #[must_use]
-pub fn unsupported_operator(path: &str) -> FieldError {
-    FieldError {
+pub fn unsupported_operator(path: &str) -> NodeSelectorError {
+    NodeSelectorError {
         field: format!("{path}.operator"),
         kind: "NotSupported",
         detail: "not a valid selector operator",
     }
 }
 
-fn invalid(field: String, detail: &'static str) -> FieldError {
-    FieldError { field, kind: "Invalid", detail }
+fn invalid(field: String, detail: &'static str) -> NodeSelectorError {
+    NodeSelectorError { field, kind: "Invalid", detail }
 }
 
 #[cfg(test)]
@@ -256,7 +261,7 @@ mod tests {
     use super::*;
 
     fn term(fields: &[(&str, &[&str])]) -> NodeSelectorTerm {
-        let fields = fields.iter().map(|(key, values)| Requirement {
+        let fields = fields.iter().map(|(key, values)| LabelRequirement {
             key: (*key).into(),
             operator: Operator::In,
             values: values.iter().map(|value| (*value).into()).collect(),

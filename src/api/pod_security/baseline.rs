@@ -7,11 +7,14 @@ use serde_json::Value;
 use crate::api::validation::security_annotations::{APP_ARMOR, SECCOMP_CONTAINER, SECCOMP_POD};
 use crate::kernel::OrderedSet;
 
-use super::check_helpers::{Subject, containers, context, list, plural, quoted, setters, text};
-use super::{Broken, Check, NEVER};
+use super::check_helpers::{
+    CheckedPod, format_containers, format_culprits, join_quoted, list_field, plural,
+    security_field, string_field,
+};
+use super::{CheckFailure, NEVER, PodSecurityCheck};
 
-/// Capabilities that every container has anyway.
-const USUAL_CAPABILITIES: [&str; 13] = [
+/// The capabilities that containers have by default.
+const DEFAULT_CAPABILITIES: [&str; 13] = [
     "AUDIT_WRITE",
     "CHOWN",
     "DAC_OVERRIDE",
@@ -27,8 +30,8 @@ const USUAL_CAPABILITIES: [&str; 13] = [
     "SYS_CHROOT",
 ];
 
-/// Types of SELinux that bind a container as usual, each with the version since which it does.
-const USUAL_SELINUX: [(&str, u32); 5] = [
+/// The allowed SELinux types, each with the minor version that first allows it.
+const ALLOWED_SELINUX_TYPES: [(&str, u32); 5] = [
     ("", 0),
     ("container_t", 0),
     ("container_init_t", 0),
@@ -36,7 +39,7 @@ const USUAL_SELINUX: [(&str, u32); 5] = [
     ("container_engine_t", 31),
 ];
 
-/// Kernel settings that concern nobody but the pod, each with the version since which it is known.
+/// The sysctls that affect only the pod, each with the minor version that first allows it.
 const SAFE_SYSCTLS: [(&str, u32); 14] = [
     ("kernel.shm_rmid_forced", 0),
     ("net.ipv4.ip_local_port_range", 0),
@@ -54,91 +57,103 @@ const SAFE_SYSCTLS: [(&str, u32); 14] = [
     ("net.ipv4.tcp_notsent_lowat", 37),
 ];
 
-/// Since when a field names the seccomp profile.
-const SECCOMP_FIELD: u32 = 19;
+/// The minor version that introduced the `seccompProfile` field.
+const SECCOMP_FIELD_SINCE: u32 = 19;
 
-/// The rules, by upstream's names and in their order.
-pub(super) const CHECKS: &[Check] = &[
-    Check { id: "appArmorProfile", since: 0, until: NEVER, rule: app_armor },
-    Check { id: "capabilities_baseline", since: 0, until: 22, rule: capabilities },
-    Check { id: "hostNamespaces", since: 0, until: NEVER, rule: host_namespaces },
-    Check { id: "hostPathVolumes", since: 0, until: 0, rule: host_paths },
-    Check { id: "hostPorts", since: 0, until: NEVER, rule: host_ports },
-    Check { id: "hostProbesAndHostLifecycle", since: 34, until: NEVER, rule: other_hosts },
-    Check { id: "privileged", since: 0, until: NEVER, rule: privileged },
-    Check { id: "procMount", since: 0, until: 35, rule: foreign_proc },
-    Check { id: "seLinuxOptions", since: 0, until: NEVER, rule: selinux },
-    Check { id: "seccompProfile_baseline", since: 0, until: SECCOMP_FIELD, rule: seccomp },
-    Check { id: "sysctls", since: 0, until: NEVER, rule: sysctls },
-    Check { id: "windowsHostProcess", since: 0, until: NEVER, rule: host_process },
+/// The checks, with upstream's IDs and order.
+pub(super) const CHECKS: &[PodSecurityCheck] = &[
+    PodSecurityCheck { id: "appArmorProfile", since: 0, until: NEVER, rule: check_app_armor },
+    PodSecurityCheck { id: "capabilities_baseline", since: 0, until: 22, rule: check_capabilities },
+    PodSecurityCheck { id: "hostNamespaces", since: 0, until: NEVER, rule: check_host_namespaces },
+    PodSecurityCheck { id: "hostPathVolumes", since: 0, until: 0, rule: check_host_paths },
+    PodSecurityCheck { id: "hostPorts", since: 0, until: NEVER, rule: check_host_ports },
+    PodSecurityCheck {
+        id: "hostProbesAndHostLifecycle",
+        since: 34,
+        until: NEVER,
+        rule: check_probe_hosts,
+    },
+    PodSecurityCheck { id: "privileged", since: 0, until: NEVER, rule: check_privileged },
+    PodSecurityCheck { id: "procMount", since: 0, until: 35, rule: check_proc_mount },
+    PodSecurityCheck { id: "seLinuxOptions", since: 0, until: NEVER, rule: check_selinux },
+    PodSecurityCheck {
+        id: "seccompProfile_baseline",
+        since: 0,
+        until: SECCOMP_FIELD_SINCE,
+        rule: check_seccomp,
+    },
+    PodSecurityCheck { id: "sysctls", since: 0, until: NEVER, rule: check_sysctls },
+    PodSecurityCheck { id: "windowsHostProcess", since: 0, until: NEVER, rule: check_host_process },
 ];
 
-/// Whether a list has a word in a version.
-fn knows(words: &[(&str, u32)], word: &str, minor: u32) -> bool {
-    words.iter().any(|(own, since)| *own == word && *since <= minor)
+fn is_allowed_in_version(allowed: &[(&str, u32)], value: &str, minor: u32) -> bool {
+    allowed.iter().any(|(name, since)| *name == value && *since <= minor)
 }
 
-fn app_armor(pod: &Subject<'_>) -> Broken {
-    let is_usual = |profile: &str| {
+fn check_app_armor(pod: &CheckedPod<'_>) -> CheckFailure {
+    let is_allowed = |profile: &str| {
         ["", "runtime/default"].contains(&profile) || profile.starts_with("localhost/")
     };
-    let noted =
-        pod.annotations().filter(|(name, own)| name.starts_with(APP_ARMOR) && !is_usual(own));
-    let noted: OrderedSet<String> = noted.map(|(name, own)| format!("{name}={own:?}")).collect();
-    let (who, kinds) = pod.unconfined("appArmorProfile");
-    let annotations = plural(noted.len(), "annotation", "annotations").to_owned();
-    let who = who.into_iter().chain((!noted.is_empty()).then_some(annotations));
-    let who = who.collect::<Vec<_>>().join(" and ");
-    let values: Vec<String> = kinds.into_iter().map(str::to_owned).chain(noted).collect();
+    let forbidden =
+        pod.annotations().filter(|(name, value)| name.starts_with(APP_ARMOR) && !is_allowed(value));
+    let forbidden: OrderedSet<String> =
+        forbidden.map(|(name, value)| format!("{name}={value:?}")).collect();
+    let (culprits, kinds) = pod.unconfined_profiles("appArmorProfile");
+    let annotations = plural(forbidden.len(), "annotation", "annotations").to_owned();
+    let culprits = culprits.into_iter().chain((!forbidden.is_empty()).then_some(annotations));
+    let culprits = culprits.collect::<Vec<_>>().join(" and ");
+    let values: Vec<String> = kinds.into_iter().map(str::to_owned).chain(forbidden).collect();
     let reason = plural(values.len(), "forbidden AppArmor profile", "forbidden AppArmor profiles");
-    let detail = || format!("{who} must not set AppArmor profile type to {}", quoted(&values));
-    (!who.is_empty()).then(|| (reason, detail()))
+    let detail =
+        || format!("{culprits} must not set AppArmor profile type to {}", join_quoted(&values));
+    (!culprits.is_empty()).then(|| (reason, detail()))
 }
 
-fn capabilities(pod: &Subject<'_>) -> Broken {
-    Some(("non-default capabilities", pod.added_capabilities(&USUAL_CAPABILITIES)?))
+fn check_capabilities(pod: &CheckedPod<'_>) -> CheckFailure {
+    Some(("non-default capabilities", pod.added_capabilities(&DEFAULT_CAPABILITIES)?))
 }
 
-fn host_namespaces(pod: &Subject<'_>) -> Broken {
+fn check_host_namespaces(pod: &CheckedPod<'_>) -> CheckFailure {
     let fields = ["hostNetwork", "hostPID", "hostIPC"].into_iter();
     let shared = fields.filter(|field| pod.spec.get(*field) == Some(&Value::Bool(true)));
     let shared: Vec<String> = shared.map(|field| format!("{field}=true")).collect();
     (!shared.is_empty()).then(|| ("host namespaces", shared.join(", ")))
 }
 
-fn host_paths(pod: &Subject<'_>) -> Broken {
-    let is_path = |own: &&Value| own.get("hostPath").is_some_and(|own| !own.is_null());
-    let volumes = list(pod.spec, "volumes").filter(is_path);
-    let names: Vec<&str> = volumes.map(|own| text(own, "name")).collect();
-    let what = plural(names.len(), "volume", "volumes");
-    (!names.is_empty()).then(|| ("hostPath volumes", format!("{what} {}", quoted(&names))))
+fn check_host_paths(pod: &CheckedPod<'_>) -> CheckFailure {
+    let is_path = |volume: &&Value| volume.get("hostPath").is_some_and(|source| !source.is_null());
+    let volumes = list_field(pod.spec, "volumes").filter(is_path);
+    let names: Vec<&str> = volumes.map(|volume| string_field(volume, "name")).collect();
+    let noun = plural(names.len(), "volume", "volumes");
+    (!names.is_empty()).then(|| ("hostPath volumes", format!("{noun} {}", join_quoted(&names))))
 }
 
-fn host_ports(pod: &Subject<'_>) -> Broken {
-    let (names, ports) = pod.find(|own| {
-        let ports = list(own, "ports").filter_map(|port| port.get("hostPort")?.as_i64());
-        // Upstream sorts them as texts.
+fn check_host_ports(pod: &CheckedPod<'_>) -> CheckFailure {
+    let (names, ports) = pod.collect_from_containers(|container| {
+        let ports =
+            list_field(container, "ports").filter_map(|port| port.get("hostPort")?.as_i64());
+        // Upstream sorts the ports as strings.
         ports.filter(|port| *port != 0).map(|port| port.to_string()).collect::<Vec<_>>()
     });
-    let (uses, what) =
+    let (uses, noun) =
         (plural(names.len(), "uses", "use"), plural(ports.len(), "hostPort", "hostPorts"));
     let ports: Vec<String> = ports.into_iter().collect();
-    Some(("hostPort", format!("{} {uses} {what} {}", containers(&names)?, ports.join(", "))))
+    Some(("hostPort", format!("{} {uses} {noun} {}", format_containers(&names)?, ports.join(", "))))
 }
 
-/// Probes and hooks that ask another host than the pod.
-fn other_hosts(pod: &Subject<'_>) -> Broken {
-    let (names, hosts) = pod.find(asked_hosts);
-    // Here alone upstream sorts the containers, and names each once.
+/// Forbids probes and lifecycle hooks that target another host.
+fn check_probe_hosts(pod: &CheckedPod<'_>) -> CheckFailure {
+    let (names, hosts) = pod.collect_from_containers(handler_hosts);
+    // Upstream sorts and deduplicates container names only in this check.
     let names: OrderedSet<&str> = names.into_iter().collect();
     let names: Vec<&str> = names.into_iter().collect();
     let reason = "probe or lifecycle host";
     let uses = plural(names.len(), "uses", "use");
-    let what = plural(hosts.len(), reason, "probe or lifecycle hosts");
-    Some((reason, format!("{} {uses} {what} {}", containers(&names)?, quoted(&hosts))))
+    let noun = plural(hosts.len(), reason, "probe or lifecycle hosts");
+    Some((reason, format!("{} {uses} {noun} {}", format_containers(&names)?, join_quoted(&hosts))))
 }
 
-fn asked_hosts(container: &Value) -> Vec<&str> {
+fn handler_hosts(container: &Value) -> Vec<&str> {
     let handlers = [
         "livenessProbe",
         "readinessProbe",
@@ -146,99 +161,110 @@ fn asked_hosts(container: &Value) -> Vec<&str> {
         "lifecycle/postStart",
         "lifecycle/preStop",
     ];
-    let asked = handlers.into_iter().flat_map(|handler| {
-        ["httpGet", "tcpSocket"].map(|how| container.pointer(&format!("/{handler}/{how}/host")))
+    let hosts = handlers.into_iter().flat_map(|handler| {
+        ["httpGet", "tcpSocket"]
+            .map(|action| container.pointer(&format!("/{handler}/{action}/host")))
     });
-    asked.flatten().filter_map(Value::as_str).filter(|host| !host.is_empty()).collect()
+    hosts.flatten().filter_map(Value::as_str).filter(|host| !host.is_empty()).collect()
 }
 
-fn privileged(pod: &Subject<'_>) -> Broken {
-    let names = pod.named(|own| context(own, "privileged") == Some(&Value::Bool(true)));
-    let who = containers(&names)?;
-    Some(("privileged", format!("{who} must not set securityContext.privileged=true")))
-}
-
-fn foreign_proc(pod: &Subject<'_>) -> Broken {
-    if pod.has_own_users() { None } else { open_proc(pod) }
-}
-
-/// The same for pods with users of their own, too.
-pub(super) fn open_proc(pod: &Subject<'_>) -> Broken {
-    let (names, mounts) = pod.find(|own| {
-        context(own, "procMount").and_then(Value::as_str).filter(|mount| *mount != "Default")
+fn check_privileged(pod: &CheckedPod<'_>) -> CheckFailure {
+    let names = pod.containers_where(|container| {
+        security_field(container, "privileged") == Some(&Value::Bool(true))
     });
-    let (who, mounts) = (containers(&names)?, quoted(&mounts));
-    Some(("procMount", format!("{who} must not set securityContext.procMount to {mounts}")))
+    let culprits = format_containers(&names)?;
+    Some(("privileged", format!("{culprits} must not set securityContext.privileged=true")))
 }
 
-fn selinux(pod: &Subject<'_>) -> Broken {
+fn check_proc_mount(pod: &CheckedPod<'_>) -> CheckFailure {
+    if pod.uses_user_namespace() { None } else { check_proc_mount_strict(pod) }
+}
+
+/// Checks `procMount` even for pods in a user namespace.
+pub(super) fn check_proc_mount_strict(pod: &CheckedPod<'_>) -> CheckFailure {
+    let (names, mounts) = pod.collect_from_containers(|container| {
+        security_field(container, "procMount")
+            .and_then(Value::as_str)
+            .filter(|mount| *mount != "Default")
+    });
+    let (culprits, mounts) = (format_containers(&names)?, join_quoted(&mounts));
+    Some(("procMount", format!("{culprits} must not set securityContext.procMount to {mounts}")))
+}
+
+fn check_selinux(pod: &CheckedPod<'_>) -> CheckFailure {
     const FIELD: &str = "seLinuxOptions";
-    let is_usual = |kind: &str| knows(&USUAL_SELINUX, kind, pod.minor);
-    let is_wrong = |own: &Value| {
-        context(own, FIELD).is_some_and(|own| {
-            !is_usual(text(own, "type"))
-                || !text(own, "user").is_empty()
-                || !text(own, "role").is_empty()
+    let is_allowed = |kind: &str| is_allowed_in_version(&ALLOWED_SELINUX_TYPES, kind, pod.minor);
+    let is_forbidden = |spec: &Value| {
+        security_field(spec, FIELD).is_some_and(|options| {
+            !is_allowed(string_field(options, "type"))
+                || !string_field(options, "user").is_empty()
+                || !string_field(options, "role").is_empty()
         })
     };
-    let who = setters(is_wrong(pod.spec), &pod.named(is_wrong))?;
-    let kinds = pod.contexts(FIELD).map(|own| text(own, "type"));
-    let kinds: OrderedSet<&str> = kinds.filter(|kind| !is_usual(kind)).collect();
-    let mut wrong = Vec::new();
+    let culprits = format_culprits(is_forbidden(pod.spec), &pod.containers_where(is_forbidden))?;
+    let kinds = pod.security_context_values(FIELD).map(|options| string_field(options, "type"));
+    let kinds: OrderedSet<&str> = kinds.filter(|kind| !is_allowed(kind)).collect();
+    let mut problems = Vec::new();
     if !kinds.is_empty() {
-        wrong.push(format!("{} {}", plural(kinds.len(), "type", "types"), quoted(&kinds)));
+        problems.push(format!("{} {}", plural(kinds.len(), "type", "types"), join_quoted(&kinds)));
     }
     for field in ["user", "role"] {
-        if pod.contexts(FIELD).any(|own| !text(own, field).is_empty()) {
-            wrong.push(format!("{field} may not be set"));
+        if pod
+            .security_context_values(FIELD)
+            .any(|options| !string_field(options, field).is_empty())
+        {
+            problems.push(format!("{field} may not be set"));
         }
     }
-    let wrong = wrong.join("; ");
-    Some((FIELD, format!("{who} set forbidden securityContext.seLinuxOptions: {wrong}")))
+    let problems = problems.join("; ");
+    Some((FIELD, format!("{culprits} set forbidden securityContext.seLinuxOptions: {problems}")))
 }
 
-/// Before there was a field, annotations named the profile.
-fn seccomp(pod: &Subject<'_>) -> Broken {
-    if pod.minor >= SECCOMP_FIELD {
-        return open_seccomp(pod);
+/// Older versions set the profile through annotations.
+fn check_seccomp(pod: &CheckedPod<'_>) -> CheckFailure {
+    if pod.minor >= SECCOMP_FIELD_SINCE {
+        return check_seccomp_field(pod);
     }
-    let is_usual = |profile: &str| {
+    let is_allowed = |profile: &str| {
         ["runtime/default", "docker/default"].contains(&profile)
             || profile.starts_with("localhost/")
     };
-    let names = pod.named(|_| true);
-    let is_meant = |note: &str| {
-        note == SECCOMP_POD
-            || note.strip_prefix(SECCOMP_CONTAINER).is_some_and(|own| names.contains(&own))
+    let names = pod.containers_where(|_| true);
+    let applies = |key: &str| {
+        key == SECCOMP_POD
+            || key.strip_prefix(SECCOMP_CONTAINER).is_some_and(|name| names.contains(&name))
     };
-    let noted = pod.annotations().filter(|(name, own)| is_meant(name) && !is_usual(own));
-    let noted: OrderedSet<String> = noted.map(|(name, own)| format!("{name}={own:?}")).collect();
-    let noted: Vec<String> = noted.into_iter().collect();
-    let what = plural(noted.len(), "annotation", "annotations");
-    let detail = || format!("forbidden {what} {}", noted.join(", "));
-    (!noted.is_empty()).then(|| ("seccompProfile", detail()))
+    let forbidden = pod.annotations().filter(|(name, value)| applies(name) && !is_allowed(value));
+    let forbidden: OrderedSet<String> =
+        forbidden.map(|(name, value)| format!("{name}={value:?}")).collect();
+    let forbidden: Vec<String> = forbidden.into_iter().collect();
+    let noun = plural(forbidden.len(), "annotation", "annotations");
+    let detail = || format!("forbidden {noun} {}", forbidden.join(", "));
+    (!forbidden.is_empty()).then(|| ("seccompProfile", detail()))
 }
 
-pub(super) fn open_seccomp(pod: &Subject<'_>) -> Broken {
-    let (who, kinds) = pod.unconfined("seccompProfile");
-    let (who, kinds) = (who?, quoted(&kinds));
-    let detail = format!("{who} must not set securityContext.seccompProfile.type to {kinds}");
+pub(super) fn check_seccomp_field(pod: &CheckedPod<'_>) -> CheckFailure {
+    let (culprits, kinds) = pod.unconfined_profiles("seccompProfile");
+    let (culprits, kinds) = (culprits?, join_quoted(&kinds));
+    let detail = format!("{culprits} must not set securityContext.seccompProfile.type to {kinds}");
     Some(("seccompProfile", detail))
 }
 
-fn sysctls(pod: &Subject<'_>) -> Broken {
-    let all = context(pod.spec, "sysctls").and_then(Value::as_array).into_iter().flatten();
-    let names = all.map(|own| text(own, "name"));
-    let names: Vec<&str> = names.filter(|own| !knows(&SAFE_SYSCTLS, own, pod.minor)).collect();
+fn check_sysctls(pod: &CheckedPod<'_>) -> CheckFailure {
+    let entries =
+        security_field(pod.spec, "sysctls").and_then(Value::as_array).into_iter().flatten();
+    let names = entries.map(|sysctl| string_field(sysctl, "name"));
+    let names: Vec<&str> =
+        names.filter(|name| !is_allowed_in_version(&SAFE_SYSCTLS, name, pod.minor)).collect();
     (!names.is_empty()).then(|| ("forbidden sysctls", names.join(", ")))
 }
 
-fn host_process(pod: &Subject<'_>) -> Broken {
-    let is_host = |own: &Value| {
-        let options = context(own, "windowsOptions");
-        options.and_then(|own| own.get("hostProcess")) == Some(&Value::Bool(true))
+fn check_host_process(pod: &CheckedPod<'_>) -> CheckFailure {
+    let is_host = |spec: &Value| {
+        let options = security_field(spec, "windowsOptions");
+        options.and_then(|options| options.get("hostProcess")) == Some(&Value::Bool(true))
     };
-    let who = setters(is_host(pod.spec), &pod.named(is_host))?;
-    let detail = format!("{who} must not set securityContext.windowsOptions.hostProcess=true");
+    let culprits = format_culprits(is_host(pod.spec), &pod.containers_where(is_host))?;
+    let detail = format!("{culprits} must not set securityContext.windowsOptions.hostProcess=true");
     Some(("hostProcess", detail))
 }

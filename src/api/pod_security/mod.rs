@@ -7,7 +7,7 @@
 //! | `check_helpers` | the view of a pod that the checks inspect; message helpers |
 //! | `baseline` `restricted` | the checks of each level |
 //!
-//! Simplified: nobody is exempt, and a namespace without labels demands nothing.
+//! Simplified: there are no exemptions, and a namespace without labels is unrestricted.
 //! Source: kubernetes/pod-security-admission:policy/registry.go, policy/checks.go, api/helpers.go.
 
 mod baseline;
@@ -19,37 +19,40 @@ use std::fmt;
 
 use serde_json::Value;
 
-pub use namespace_policy::{Policy, changes_images, warnings, wrong_labels};
+pub use namespace_policy::{NamespacePolicy, changes_images, existing_pod_warnings, label_errors};
 
-use check_helpers::Subject;
+use check_helpers::CheckedPod;
 
-/// How strict a standard is.
+#[doc(hidden)]
+pub use crate::aliases::pod_security::*;
+
+/// A level of the Pod Security Standards.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
-pub enum Level {
+pub enum SecurityLevel {
     /// Everything is allowed.
     #[default]
     Privileged,
-    /// Nothing that is known to reach beyond the pod.
+    /// Prevents known privilege escalations.
     Baseline,
-    /// What hardened pods keep to.
+    /// Enforces pod hardening best practices.
     Restricted,
 }
 
-/// A level as it was in a version.
+/// A security level at a specific Kubernetes version.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Standard {
-    /// How strict.
-    pub level: Level,
-    /// The minor version of Kubernetes; none: the newest.
+    /// The security level.
+    pub level: SecurityLevel,
+    /// The Kubernetes minor version. `None` means latest.
     pub version: Option<u32>,
 }
 
 impl fmt::Display for Standard {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let level = match self.level {
-            Level::Privileged => "privileged",
-            Level::Baseline => "baseline",
-            Level::Restricted => "restricted",
+            SecurityLevel::Privileged => "privileged",
+            SecurityLevel::Baseline => "baseline",
+            SecurityLevel::Restricted => "restricted",
         };
         match self.version {
             Some(minor) => write!(f, "{level}:v1.{minor}"),
@@ -58,66 +61,65 @@ impl fmt::Display for Standard {
     }
 }
 
-/// One rule that a pod breaks. `Display` gives Kubernetes' text.
+/// A check that a pod fails. `Display` prints Kubernetes' message.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Violation {
-    /// The rule, by upstream's name.
+pub struct PodSecurityViolation {
+    /// The upstream ID of the check.
     pub check: &'static str,
-    /// What is wrong, in a few words.
+    /// A short description of the violation.
     pub reason: &'static str,
-    /// Who does it, and what should stand there.
+    /// The offending containers and the required values.
     pub detail: String,
 }
 
-impl fmt::Display for Violation {
+impl fmt::Display for PodSecurityViolation {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "{} ({})", self.reason, self.detail)
     }
 }
 
-/// Why a rule is broken: the reason and the detail. None: it is kept.
-type Broken = Option<(&'static str, String)>;
+/// The reason and detail of a failed check, or `None` if it passes.
+type CheckFailure = Option<(&'static str, String)>;
 
-/// One rule.
-struct Check {
+struct PodSecurityCheck {
     id: &'static str,
-    /// The minor version that brought it.
+    /// The minor version that introduced the check.
     since: u32,
-    /// Since when `restricted` has a stricter rule in its place.
+    /// The minor version from which `restricted` replaces it with a stricter check.
     until: u32,
-    rule: fn(&Subject<'_>) -> Broken,
+    rule: fn(&CheckedPod<'_>) -> CheckFailure,
 }
 
 /// `restricted` never replaces this rule.
 const NEVER: u32 = u32::MAX;
 
-/// Every rule of a standard that a pod breaks, in upstream's order. `pod` is the JSON of a pod or of a
-/// template; `newest` is the newest minor version that is known.
+/// Returns a pod's violations in upstream's order. `pod` is the JSON of a pod or template, and `newest` is
+/// the latest known minor version.
 #[must_use]
-pub fn violations(pod: &Value, standard: Standard, newest: u32) -> Vec<Violation> {
-    if standard.level == Level::Privileged {
+pub fn violations(pod: &Value, standard: Standard, newest: u32) -> Vec<PodSecurityViolation> {
+    if standard.level == SecurityLevel::Privileged {
         return Vec::new();
     }
     let minor = standard.version.map_or(newest, |version| version.min(newest));
-    let is_strict = standard.level == Level::Restricted;
-    let subject = Subject::new(pod, minor);
-    let mild = baseline::CHECKS.iter().filter(|own| !(is_strict && own.until <= minor));
+    let is_strict = standard.level == SecurityLevel::Restricted;
+    let subject = CheckedPod::new(pod, minor);
+    let base = baseline::CHECKS.iter().filter(|check| !(is_strict && check.until <= minor));
     let strict = restricted::CHECKS.iter().filter(|_| is_strict);
-    let known = mild.chain(strict).filter(|own| own.since <= minor);
-    let broken = known.filter_map(|own| {
-        let (reason, detail) = (own.rule)(&subject)?;
-        Some(Violation { check: own.id, reason, detail })
+    let active = base.chain(strict).filter(|check| check.since <= minor);
+    let failed = active.filter_map(|check| {
+        let (reason, detail) = (check.rule)(&subject)?;
+        Some(PodSecurityViolation { check: check.id, reason, detail })
     });
-    broken.collect()
+    failed.collect()
 }
 
-/// A volume of which nothing is said is an empty directory; the types of `api` do not say so.
+/// Defaults volumes without a source to `emptyDir`, which the `api` types do not do.
 ///
 /// Source: kubernetes/kubernetes:pkg/apis/core/v1/defaults.go `SetDefaults_Volume`.
-pub fn fill_volumes(pod: &mut Value) {
+pub fn default_volume_sources(pod: &mut Value) {
     let volumes = pod.pointer_mut("/spec/volumes").and_then(Value::as_array_mut);
     for volume in volumes.into_iter().flatten().filter_map(Value::as_object_mut) {
-        if volume.iter().all(|(field, own)| field == "name" || own.is_null()) {
+        if volume.iter().all(|(field, value)| field == "name" || value.is_null()) {
             volume.insert("emptyDir".to_owned(), Value::Object(serde_json::Map::new()));
         }
     }
@@ -128,13 +130,13 @@ mod tests {
     use super::*;
     use serde_json::json;
 
-    fn of(spec: &Value, level: Level, minor: u32) -> Vec<String> {
+    fn messages(spec: &Value, level: SecurityLevel, minor: u32) -> Vec<String> {
         let standard = Standard { level, version: Some(minor) };
-        let broken = violations(&json!({"spec": spec}), standard, 37);
-        broken.iter().map(ToString::to_string).collect()
+        let failed = violations(&json!({"spec": spec}), standard, 37);
+        failed.iter().map(ToString::to_string).collect()
     }
 
-    fn hardened() -> Value {
+    fn hardened_spec() -> Value {
         json!({
             "securityContext": {"runAsNonRoot": true, "seccompProfile": {"type": "RuntimeDefault"}},
             "containers": [{"name": "c", "securityContext": {
@@ -144,11 +146,11 @@ mod tests {
     }
 
     #[test]
-    fn a_message_names_who_breaks_what() {
+    fn violation_messages_name_the_container_and_field() {
         let plain = json!({"containers": [{"name": "c"}]});
-        assert_eq!(of(&plain, Level::Baseline, 37), [""; 0]);
+        assert_eq!(messages(&plain, SecurityLevel::Baseline, 37), [""; 0]);
         assert_eq!(
-            of(&plain, Level::Restricted, 37),
+            messages(&plain, SecurityLevel::Restricted, 37),
             [
                 "allowPrivilegeEscalation != false (container \"c\" must set \
                  securityContext.allowPrivilegeEscalation=false)",
@@ -160,28 +162,31 @@ mod tests {
                  securityContext.seccompProfile.type to \"RuntimeDefault\" or \"Localhost\")",
             ]
         );
-        assert_eq!(of(&hardened(), Level::Restricted, 37), [""; 0]);
+        assert_eq!(messages(&hardened_spec(), SecurityLevel::Restricted, 37), [""; 0]);
     }
 
     #[test]
-    fn a_stricter_rule_takes_the_place_of_a_milder_one() {
-        let mut own = hardened();
-        own["volumes"] = json!([{"name": "v", "hostPath": {"path": "/"}}, {"name": "e"}]);
-        let mut pod = json!({"spec": own});
-        fill_volumes(&mut pod);
-        let own = pod["spec"].take();
+    fn restricted_check_replaces_its_baseline_check() {
+        let mut spec = hardened_spec();
+        spec["volumes"] = json!([{"name": "v", "hostPath": {"path": "/"}}, {"name": "e"}]);
+        let mut pod = json!({"spec": spec});
+        default_volume_sources(&mut pod);
+        let spec = pod["spec"].take();
         let strict =
             "restricted volume types (volume \"v\" uses restricted volume type \"hostPath\")";
-        assert_eq!(of(&own, Level::Restricted, 37), [strict]);
-        assert_eq!(of(&own, Level::Baseline, 37), ["hostPath volumes (volume \"v\")"]);
+        assert_eq!(messages(&spec, SecurityLevel::Restricted, 37), [strict]);
+        assert_eq!(
+            messages(&spec, SecurityLevel::Baseline, 37),
+            ["hostPath volumes (volume \"v\")"]
+        );
     }
 
     #[test]
-    fn no_version_is_newer_than_the_server() {
+    fn policy_version_is_capped_at_the_server_version() {
         let sysctls = json!([{"name": "net.ipv4.tcp_rmem", "value": "1"}]);
         let pod = json!({"spec": {"securityContext": {"sysctls": sysctls}}});
         for version in [None, Some(32), Some(99)] {
-            let standard = Standard { level: Level::Baseline, version };
+            let standard = Standard { level: SecurityLevel::Baseline, version };
             assert_eq!(violations(&pod, standard, 31).len(), 1);
             assert_eq!(violations(&pod, standard, 32).len(), 0);
         }

@@ -6,95 +6,99 @@ use crate::api::validation::FieldError;
 use crate::api::{Container, Labels, Pod};
 use crate::kernel::{OrderedMap, OrderedSet};
 
-use super::{Level, Standard};
+use super::{SecurityLevel, Standard};
 
-/// How all labels of a namespace begin that speak of the standards.
+/// The prefix of all Pod Security labels.
 const PREFIX: &str = "pod-security.kubernetes.io/";
 
-/// What a namespace demands of its pods.
+/// The Pod Security policy of a namespace.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub struct Policy {
-    /// What a pod must keep to.
+pub struct NamespacePolicy {
+    /// Pods that violate this standard are rejected.
     pub enforce: Standard,
-    /// What is noted in the audit log when a pod does not keep to it.
+    /// Violations of this standard are recorded in the audit log.
     pub audit: Standard,
-    /// What its author is told when a pod does not keep to it.
+    /// Violations of this standard return a warning to the client.
     pub warn: Standard,
 }
 
-/// What the labels say of one way to demand.
-struct Stated {
-    /// None: nothing; an error: no level that there is.
-    level: Option<Result<Level, ()>>,
+/// The level and version labels of one mode: `enforce`, `audit` or `warn`.
+struct ModeLabels {
+    /// `None` if the label is unset, `Err` if it is invalid.
+    level: Option<Result<SecurityLevel, ()>>,
     has_version: bool,
     version: Option<u32>,
 }
 
-impl Stated {
-    fn read(labels: &Labels, mode: &str, errors: &mut Vec<FieldError>) -> Stated {
-        let mut refuse = |name: String, value: &str, why| {
-            errors.push(FieldError::invalid_text(format!("metadata.labels[{name}]"), value, why));
+impl ModeLabels {
+    fn parse(labels: &Labels, mode: &str, errors: &mut Vec<FieldError>) -> ModeLabels {
+        let mut reject = |name: String, value: &str, detail| {
+            errors.push(FieldError::invalid_text(
+                format!("metadata.labels[{name}]"),
+                value,
+                detail,
+            ));
         };
         let name = format!("{PREFIX}{mode}");
         let level = labels.get(&name).map(|value| {
-            level(value).ok_or_else(|| {
-                refuse(name.clone(), value, "must be one of privileged, baseline, restricted");
+            parse_level(value).ok_or_else(|| {
+                reject(name.clone(), value, "must be one of privileged, baseline, restricted");
             })
         });
         let name = format!("{PREFIX}{mode}-version");
-        let stated = labels.get(&name);
-        let version = stated.and_then(|value| {
-            let minor = minor(value);
+        let label = labels.get(&name);
+        let version = label.and_then(|value| {
+            let minor = parse_minor_version(value);
             if minor.is_none() && value.as_str() != "latest" {
-                refuse(name.clone(), value, "must be \"latest\" or \"v1.x\"");
+                reject(name.clone(), value, "must be \"latest\" or \"v1.x\"");
             }
             minor
         });
-        Stated { level, has_version: stated.is_some(), version }
+        ModeLabels { level, has_version: label.is_some(), version }
     }
 
-    /// The standard; `otherwise` counts where the level is none that there is.
-    fn standard(&self, otherwise: Level) -> Standard {
-        let level = self.level.map_or(Level::Privileged, |level| level.unwrap_or(otherwise));
+    /// Uses `fallback` if the level is invalid.
+    fn standard(&self, fallback: SecurityLevel) -> Standard {
+        let level = self.level.map_or(SecurityLevel::Privileged, |level| level.unwrap_or(fallback));
         Standard { level, version: self.version }
     }
 }
 
-fn level(text: &str) -> Option<Level> {
+fn parse_level(text: &str) -> Option<SecurityLevel> {
     match text {
-        "privileged" => Some(Level::Privileged),
-        "baseline" => Some(Level::Baseline),
-        "restricted" => Some(Level::Restricted),
+        "privileged" => Some(SecurityLevel::Privileged),
+        "baseline" => Some(SecurityLevel::Baseline),
+        "restricted" => Some(SecurityLevel::Restricted),
         _ => None,
     }
 }
 
-/// The minor version in `v1.33`.
-fn minor(text: &str) -> Option<u32> {
+/// Parses the minor version from a string such as `v1.33`.
+fn parse_minor_version(text: &str) -> Option<u32> {
     let digits = text.strip_prefix("v1.")?;
-    let is_plain = digits.len() == 1 || !digits.starts_with('0');
+    let is_canonical = digits.len() == 1 || !digits.starts_with('0');
     let is_number = digits.bytes().all(|byte| byte.is_ascii_digit());
-    if is_plain && is_number { digits.parse().ok() } else { None }
+    if is_canonical && is_number { digits.parse().ok() } else { None }
 }
 
-impl Policy {
-    /// What labels demand, and what is wrong with them. Who enforces something is warned of it, too.
+impl NamespacePolicy {
+    /// Parses the policy and returns any label errors. The warn level defaults to the enforce level.
     #[must_use]
-    pub fn read(labels: &Labels) -> (Policy, Vec<FieldError>) {
-        // Most namespaces demand nothing, and every new pod asks.
+    pub fn read(labels: &Labels) -> (NamespacePolicy, Vec<FieldError>) {
+        // Fast path: this runs for every new pod, and most namespaces have no policy.
         if !labels.iter().any(|(name, _)| name.starts_with(PREFIX)) {
-            return (Policy::default(), Vec::new());
+            return (NamespacePolicy::default(), Vec::new());
         }
         let mut errors = Vec::new();
         let [enforce, audit, warn] =
-            ["enforce", "audit", "warn"].map(|mode| Stated::read(labels, mode, &mut errors));
-        let mut policy = Policy {
-            enforce: enforce.standard(Level::Restricted),
-            audit: audit.standard(Level::Privileged),
-            warn: warn.standard(Level::Privileged),
+            ["enforce", "audit", "warn"].map(|mode| ModeLabels::parse(labels, mode, &mut errors));
+        let mut policy = NamespacePolicy {
+            enforce: enforce.standard(SecurityLevel::Restricted),
+            audit: audit.standard(SecurityLevel::Privileged),
+            warn: warn.standard(SecurityLevel::Privileged),
         };
-        let is_clear = matches!(enforce.level, Some(Ok(_)));
-        if warn.level.is_none() && is_clear && policy.enforce.level > policy.warn.level {
+        let is_valid = matches!(enforce.level, Some(Ok(_)));
+        if warn.level.is_none() && is_valid && policy.enforce.level > policy.warn.level {
             policy.warn.level = policy.enforce.level;
             if !warn.has_version {
                 policy.warn.version = policy.enforce.version;
@@ -105,74 +109,73 @@ impl Policy {
 
     /// Whether pods that were allowed `before` may be forbidden now.
     #[must_use]
-    pub fn is_stricter_than(&self, before: &Policy) -> bool {
-        let (now, before) = (self.enforce, before.enforce);
-        let is_relaxed = now.version == before.version && now.level <= before.level;
-        now.level != Level::Privileged && !is_relaxed
+    pub fn is_stricter_than(&self, before: &NamespacePolicy) -> bool {
+        let (new, before) = (self.enforce, before.enforce);
+        let is_relaxed = new.version == before.version && new.level <= before.level;
+        new.level != SecurityLevel::Privileged && !is_relaxed
     }
 }
 
-/// What is wrong with the labels of a namespace; what was wrong `before` may stay.
+/// Validates a namespace's Pod Security labels. Errors that are unchanged from `before` are ignored.
 #[must_use]
-pub fn wrong_labels(labels: &Labels, before: Option<&Labels>) -> Vec<FieldError> {
-    let errors = Policy::read(labels).1;
-    let is_old = before.is_some_and(|before| Policy::read(before).1 == errors);
-    if is_old { Vec::new() } else { errors }
+pub fn label_errors(labels: &Labels, before: Option<&Labels>) -> Vec<FieldError> {
+    let errors = NamespacePolicy::read(labels).1;
+    let unchanged = before.is_some_and(|before| NamespacePolicy::read(before).1 == errors);
+    if unchanged { Vec::new() } else { errors }
 }
 
-/// Whether a pod must keep to the standards anew: of all that can be changed, only images matter.
+/// Whether an update changes an image, the only change that requires checking a pod again.
 ///
-/// Simplified: nobody adds ephemeral containers.
+/// Simplified: ephemeral containers are never added.
 /// Source: `isSignificantPodUpdate`.
 #[must_use]
 pub fn changes_images(pod: &Pod, before: &Pod) -> bool {
-    let differ = |now: &[Container], before: &[Container]| {
-        let mut pairs = now.iter().zip(before);
-        now.len() != before.len() || pairs.any(|(now, before)| now.image != before.image)
+    let differ = |new: &[Container], before: &[Container]| {
+        let mut pairs = new.iter().zip(before);
+        new.len() != before.len() || pairs.any(|(new, before)| new.image != before.image)
     };
     differ(&pod.spec.containers, &before.spec.containers)
         || differ(&pod.spec.init_containers, &before.spec.init_containers)
 }
 
-/// What is said of the pods that a namespace already has when it demands more. `reasons` says what is
-/// wrong with a pod, and nothing of a good one; at most `bound` are looked at, and of the pods of one
-/// controller first only one.
+/// Returns warnings about existing pods when a namespace's policy becomes stricter. `reasons` is empty for a
+/// compliant pod. Checks at most `limit` pods, starting with one per controller.
 ///
 /// Source: `EvaluatePodsInNamespace`, `prioritizePods`, `decoratePodWarnings`.
 #[must_use]
-pub fn warnings(
-    (namespace, demanded): (&str, Standard),
+pub fn existing_pod_warnings(
+    (namespace, enforced): (&str, Standard),
     pods: &[&Pod],
-    bound: usize,
+    limit: usize,
     reasons: impl Fn(&Pod) -> String,
 ) -> Vec<String> {
     let mut controllers = OrderedSet::new();
     let (first, others): (Vec<&Pod>, Vec<&Pod>) = pods.iter().copied().partition(|pod| {
         pod.metadata.controller().is_none_or(|owner| controllers.insert(owner.uid))
     });
-    let mut wrong: OrderedMap<String, (&str, usize)> = OrderedMap::new();
-    for pod in first.into_iter().chain(others).take(bound) {
-        let (why, name) = (reasons(pod), pod.metadata.name.as_str());
-        if !why.is_empty() {
-            let (least, count) = wrong.entry(why).or_insert((name, 0));
-            *least = name.min(*least);
+    let mut violators: OrderedMap<String, (&str, usize)> = OrderedMap::new();
+    for pod in first.into_iter().chain(others).take(limit) {
+        let (detail, name) = (reasons(pod), pod.metadata.name.as_str());
+        if !detail.is_empty() {
+            let (first_name, count) = violators.entry(detail).or_insert((name, 0));
+            *first_name = name.min(*first_name);
             *count += 1;
         }
     }
-    let mut said = Vec::new();
-    if pods.len() > bound {
-        said.push(format!(
-            "new PodSecurity enforce level only checked against the first {bound} of {} existing pods",
+    let mut warnings = Vec::new();
+    if pods.len() > limit {
+        warnings.push(format!(
+            "new PodSecurity enforce level only checked against the first {limit} of {} existing pods",
             pods.len()
         ));
     }
-    if !wrong.is_empty() {
-        said.push(format!(
+    if !violators.is_empty() {
+        warnings.push(format!(
             "existing pods in namespace {namespace:?} violate the new PodSecurity enforce level \
-             \"{demanded}\""
+             \"{enforced}\""
         ));
     }
-    let mut lines: Vec<String> = wrong
+    let mut lines: Vec<String> = violators
         .into_iter()
         .map(|(reasons, (name, count))| match count {
             1 => format!("{name}: {reasons}"),
@@ -181,6 +184,6 @@ pub fn warnings(
         })
         .collect();
     lines.sort_unstable();
-    said.extend(lines);
-    said
+    warnings.extend(lines);
+    warnings
 }

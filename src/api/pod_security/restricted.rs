@@ -6,14 +6,15 @@ use crate::kernel::OrderedSet;
 
 use serde_json::Value;
 
-use super::baseline::{open_proc, open_seccomp};
+use super::baseline::{check_proc_mount_strict, check_seccomp_field};
 use super::check_helpers::{
-    Subject, containers, context, list, plural, quoted, setters, text, texts,
+    CheckedPod, format_containers, format_culprits, join_quoted, list_field, plural,
+    security_field, string_field, string_items,
 };
-use super::{Broken, Check, NEVER};
+use super::{CheckFailure, NEVER, PodSecurityCheck};
 
-/// Volumes that hold nothing of the machine.
-const PLAIN_VOLUMES: [&str; 9] = [
+/// The volume types that expose nothing of the host.
+const ALLOWED_VOLUMES: [&str; 9] = [
     "configMap",
     "csi",
     "downwardAPI",
@@ -25,8 +26,7 @@ const PLAIN_VOLUMES: [&str; 9] = [
     "secret",
 ];
 
-/// All others that there are.
-const OTHER_VOLUMES: [&str; 21] = [
+const RESTRICTED_VOLUMES: [&str; 21] = [
     "hostPath",
     "gcePersistentDisk",
     "awsElasticBlockStore",
@@ -50,93 +50,124 @@ const OTHER_VOLUMES: [&str; 21] = [
     "storageos",
 ];
 
-/// The rules, by upstream's names and in their order.
-pub(super) const CHECKS: &[Check] = &[
-    Check { id: "allowPrivilegeEscalation", since: 8, until: NEVER, rule: escalation },
-    Check { id: "capabilities_restricted", since: 22, until: NEVER, rule: capabilities },
-    Check { id: "procMount_restricted", since: 35, until: NEVER, rule: open_proc },
-    Check { id: "restrictedVolumes", since: 0, until: NEVER, rule: volumes },
-    Check { id: "runAsNonRoot", since: 0, until: NEVER, rule: non_root },
-    Check { id: "runAsUser", since: 23, until: NEVER, rule: root },
-    Check { id: "seccompProfile_restricted", since: 19, until: NEVER, rule: seccomp },
+/// The checks, with upstream's IDs and order.
+pub(super) const CHECKS: &[PodSecurityCheck] = &[
+    PodSecurityCheck {
+        id: "allowPrivilegeEscalation",
+        since: 8,
+        until: NEVER,
+        rule: check_privilege_escalation,
+    },
+    PodSecurityCheck {
+        id: "capabilities_restricted",
+        since: 22,
+        until: NEVER,
+        rule: check_capabilities,
+    },
+    PodSecurityCheck {
+        id: "procMount_restricted",
+        since: 35,
+        until: NEVER,
+        rule: check_proc_mount_strict,
+    },
+    PodSecurityCheck { id: "restrictedVolumes", since: 0, until: NEVER, rule: check_volumes },
+    PodSecurityCheck { id: "runAsNonRoot", since: 0, until: NEVER, rule: check_run_as_non_root },
+    PodSecurityCheck { id: "runAsUser", since: 23, until: NEVER, rule: check_run_as_user },
+    PodSecurityCheck {
+        id: "seccompProfile_restricted",
+        since: 19,
+        until: NEVER,
+        rule: check_seccomp,
+    },
 ];
 
-fn escalation(pod: &Subject<'_>) -> Broken {
+fn check_privilege_escalation(pod: &CheckedPod<'_>) -> CheckFailure {
     if pod.is_for_windows() {
         return None;
     }
-    let is_kept = |own| context(own, "allowPrivilegeEscalation") == Some(&Value::Bool(false));
-    let who = containers(&pod.named(|own| !is_kept(own)))?;
-    let detail = format!("{who} must set securityContext.allowPrivilegeEscalation=false");
+    let is_disabled =
+        |spec| security_field(spec, "allowPrivilegeEscalation") == Some(&Value::Bool(false));
+    let culprits = format_containers(&pod.containers_where(|spec| !is_disabled(spec)))?;
+    let detail = format!("{culprits} must set securityContext.allowPrivilegeEscalation=false");
     Some(("allowPrivilegeEscalation != false", detail))
 }
 
-fn capabilities(pod: &Subject<'_>) -> Broken {
+fn check_capabilities(pod: &CheckedPod<'_>) -> CheckFailure {
     if pod.is_for_windows() {
         return None;
     }
-    let keeps = pod.named(|own| {
-        !texts(own.pointer("/securityContext/capabilities/drop")).any(|name| name == "ALL")
+    let missing_drop = pod.containers_where(|spec| {
+        !string_items(spec.pointer("/securityContext/capabilities/drop")).any(|name| name == "ALL")
     });
-    let keeps = containers(&keeps)
-        .map(|who| format!("{who} must set securityContext.capabilities.drop=[\"ALL\"]"));
+    let missing_drop = format_containers(&missing_drop)
+        .map(|culprits| format!("{culprits} must set securityContext.capabilities.drop=[\"ALL\"]"));
     let added = pod.added_capabilities(&["NET_BIND_SERVICE"]);
-    let wrong: Vec<String> = keeps.into_iter().chain(added).collect();
-    (!wrong.is_empty()).then(|| ("unrestricted capabilities", wrong.join("; ")))
+    let problems: Vec<String> = missing_drop.into_iter().chain(added).collect();
+    (!problems.is_empty()).then(|| ("unrestricted capabilities", problems.join("; ")))
 }
 
-fn volumes(pod: &Subject<'_>) -> Broken {
+fn check_volumes(pod: &CheckedPod<'_>) -> CheckFailure {
     let (mut names, mut kinds) = (Vec::new(), OrderedSet::new());
-    for volume in list(pod.spec, "volumes") {
-        let is = |kind: &&str| volume.get(*kind).is_some_and(|own| !own.is_null());
-        if !PLAIN_VOLUMES.iter().any(is) {
-            names.push(text(volume, "name"));
-            kinds.insert(OTHER_VOLUMES.into_iter().find(is).unwrap_or("unknown"));
+    for volume in list_field(pod.spec, "volumes") {
+        let has_type = |kind: &&str| volume.get(*kind).is_some_and(|source| !source.is_null());
+        if !ALLOWED_VOLUMES.iter().any(has_type) {
+            names.push(string_field(volume, "name"));
+            kinds.insert(RESTRICTED_VOLUMES.into_iter().find(has_type).unwrap_or("unknown"));
         }
     }
-    let what = plural(names.len(), "volume", "volumes");
+    let noun = plural(names.len(), "volume", "volumes");
     let uses = plural(names.len(), "uses", "use");
-    let which = plural(kinds.len(), "restricted volume type", "restricted volume types");
-    let (listed, kinds) = (quoted(&names), quoted(&kinds));
-    let detail = || format!("{what} {listed} {uses} {which} {kinds}");
+    let type_noun = plural(kinds.len(), "restricted volume type", "restricted volume types");
+    let (listed, kinds) = (join_quoted(&names), join_quoted(&kinds));
+    let detail = || format!("{noun} {listed} {uses} {type_noun} {kinds}");
     (!names.is_empty()).then(|| ("restricted volume types", detail()))
 }
 
-fn non_root(pod: &Subject<'_>) -> Broken {
+fn check_run_as_non_root(pod: &CheckedPod<'_>) -> CheckFailure {
     const REASON: &str = "runAsNonRoot != true";
-    if pod.has_own_users() {
+    if pod.uses_user_namespace() {
         return None;
     }
-    let says = |own, value| context(own, "runAsNonRoot") == Some(&Value::Bool(value));
-    if let Some(who) = setters(says(pod.spec, false), &pod.named(|own| says(own, false))) {
-        return Some((REASON, format!("{who} must not set securityContext.runAsNonRoot=false")));
+    let is_set_to = |spec, value| security_field(spec, "runAsNonRoot") == Some(&Value::Bool(value));
+    if let Some(culprits) = format_culprits(
+        is_set_to(pod.spec, false),
+        &pod.containers_where(|spec| is_set_to(spec, false)),
+    ) {
+        return Some((
+            REASON,
+            format!("{culprits} must not set securityContext.runAsNonRoot=false"),
+        ));
     }
-    if says(pod.spec, true) {
+    if is_set_to(pod.spec, true) {
         return None;
     }
-    let who = containers(&pod.named(|own| context(own, "runAsNonRoot").is_none()))?;
-    Some((REASON, format!("pod or {who} must set securityContext.runAsNonRoot=true")))
+    let culprits = format_containers(
+        &pod.containers_where(|spec| security_field(spec, "runAsNonRoot").is_none()),
+    )?;
+    Some((REASON, format!("pod or {culprits} must set securityContext.runAsNonRoot=true")))
 }
 
-fn root(pod: &Subject<'_>) -> Broken {
-    if pod.has_own_users() {
+fn check_run_as_user(pod: &CheckedPod<'_>) -> CheckFailure {
+    if pod.uses_user_namespace() {
         return None;
     }
-    let is_root = |own: &Value| context(own, "runAsUser").and_then(Value::as_i64) == Some(0);
-    let who = setters(is_root(pod.spec), &pod.named(is_root))?;
-    Some(("runAsUser=0", format!("{who} must not set runAsUser=0")))
+    let is_root =
+        |spec: &Value| security_field(spec, "runAsUser").and_then(Value::as_i64) == Some(0);
+    let culprits = format_culprits(is_root(pod.spec), &pod.containers_where(is_root))?;
+    Some(("runAsUser=0", format!("{culprits} must not set runAsUser=0")))
 }
 
-fn seccomp(pod: &Subject<'_>) -> Broken {
+fn check_seccomp(pod: &CheckedPod<'_>) -> CheckFailure {
     const FIELD: &str = "seccompProfile";
     if pod.is_for_windows() {
         return None;
     }
-    let open = open_seccomp(pod);
-    if open.is_some() || context(pod.spec, FIELD).is_some() {
-        return open;
+    let failure = check_seccomp_field(pod);
+    if failure.is_some() || security_field(pod.spec, FIELD).is_some() {
+        return failure;
     }
-    let who = containers(&pod.named(|own| context(own, FIELD).is_none()))?;
-    let wanted = "securityContext.seccompProfile.type to \"RuntimeDefault\" or \"Localhost\"";
-    Some((FIELD, format!("pod or {who} must set {wanted}")))
+    let culprits =
+        format_containers(&pod.containers_where(|spec| security_field(spec, FIELD).is_none()))?;
+    let required = "securityContext.seccompProfile.type to \"RuntimeDefault\" or \"Localhost\"";
+    Some((FIELD, format!("pod or {culprits} must set {required}")))
 }

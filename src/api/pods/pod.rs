@@ -1,4 +1,4 @@
-//! Pods, their containers, and the template that pods are made from.
+//! The Pod, container and pod template types.
 
 use std::sync::Arc;
 
@@ -10,7 +10,7 @@ use crate::api::conditions::Condition;
 use crate::api::defaulting;
 use crate::api::intstr::IntOrString;
 use crate::api::kind_behavior::{Describe, status_with_conditions};
-use crate::api::kind_metadata::{Facts, facts};
+use crate::api::kind_metadata::{KindMetadata, facts};
 use crate::api::labels::Labels;
 use crate::api::meta::{ObjectMeta, Str};
 use crate::api::pod_env::{EnvFromSource, EnvVar};
@@ -27,22 +27,22 @@ pub use crate::api::pod_status::{
 use crate::api::pod_volumes::{Volume, VolumeMount};
 use crate::api::printer_columns::Column;
 use crate::api::quantity::ResourceList;
-use crate::api::unsimulated_fields::Rest;
+use crate::api::unsimulated_fields::RawFields;
 use crate::api::validation::{self, FieldError};
 
-/// Containers that are placed together, share an address, and end together.
+/// A group of containers that are scheduled together and share an IP address.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
 pub struct Pod {
-    /// Name, identity, owners.
+    /// Standard object metadata.
     pub metadata: ObjectMeta,
-    /// What is wanted; shared by all versions of the pod that have it in common.
+    /// The desired state, shared between versions of the pod while it is unchanged.
     pub spec: Shared<PodSpec>,
-    /// What was last reported.
+    /// The observed state.
     pub status: PodStatus,
 }
 
-/// What a controller stamps pods from.
+/// The template from which a controller creates pods.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
 pub struct PodTemplateSpec {
@@ -64,35 +64,34 @@ pub struct TemplateMeta {
     pub annotations: Labels,
 }
 
-/// When the kubelet starts a container again.
+/// When the kubelet restarts a container.
 #[derive(
     Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize,
 )]
 pub enum RestartPolicy {
-    /// Whenever it ends.
+    /// Restart after every exit.
     #[default]
     Always,
-    /// When it ends with a code other than 0.
+    /// Restart after a nonzero exit code.
     OnFailure,
-    /// Never.
+    /// Never restart.
     Never,
 }
 
-/// The wanted state of a pod. The parts that all pods of a template share are shared in memory.
+/// The desired state of a pod. Pods of one template share most of it in memory.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
 pub struct PodSpec {
-    /// Run one after the other before `containers`; those with `restartPolicy: Always` stay
-    /// (sidecars).
+    /// Containers that run in order before `containers`. Sidecars (`restartPolicy: Always`) keep running.
     #[serde(skip_serializing_if = "is_empty_list")]
     pub init_containers: Arc<[Container]>,
-    /// Run together.
+    /// The application containers.
     pub containers: Arc<[Container]>,
-    /// When containers are started again.
+    /// When containers are restarted.
     pub restart_policy: RestartPolicy,
     /// Time between SIGTERM and SIGKILL \[s\]. Default: 30.
     pub termination_grace_period_seconds: i64,
-    /// Longest life of the pod \[s\]; none when unset.
+    /// The maximum lifetime of the pod in seconds. Unset means no limit.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub active_deadline_seconds: Option<i64>,
     /// Labels the node must have.
@@ -101,40 +100,40 @@ pub struct PodSpec {
     /// The node; empty until the scheduler binds the pod.
     #[serde(skip_serializing_if = "Str::is_empty")]
     pub node_name: Str,
-    /// Further rules about nodes and neighbours.
+    /// Node affinity, pod affinity and pod anti-affinity.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub affinity: Option<Arc<Affinity>>,
-    /// Taints the pod puts up with.
+    /// The taints that the pod tolerates.
     #[serde(skip_serializing_if = "is_empty_list")]
     pub tolerations: Arc<[Toleration]>,
-    /// How evenly pods lie over zones or hosts.
+    /// Constraints on how pods are spread across zones or hosts.
     #[serde(skip_serializing_if = "is_empty_list")]
     pub topology_spread_constraints: Arc<[TopologySpreadConstraint]>,
-    /// Which scheduler places it.
+    /// The scheduler responsible for the pod.
     pub scheduler_name: Str,
-    /// Higher is more important.
+    /// The scheduling priority. Higher is more important.
     pub priority: i32,
-    /// Where `priority` comes from.
+    /// The PriorityClass that determines `priority`.
     #[serde(skip_serializing_if = "Str::is_empty")]
     pub priority_class_name: Str,
     /// Whether the pod uses the node's own address and ports.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub host_network: bool,
-    /// What the sandbox itself needs.
+    /// The resource overhead of the pod sandbox.
     #[serde(skip_serializing_if = "ResourceList::is_empty")]
     pub overhead: ResourceList,
-    /// What containers may mount.
+    /// The volumes that containers can mount.
     #[serde(skip_serializing_if = "is_empty_list")]
     pub volumes: Arc<[Volume]>,
-    /// As whom its programs call the API server; empty until admission names one.
+    /// The ServiceAccount that the pod runs as. Empty until admission defaults it.
     #[serde(skip_serializing_if = "Str::is_empty")]
     pub service_account_name: Str,
-    /// What must be taken away by somebody before the scheduler looks at the pod.
+    /// Gates that must be removed before the pod is scheduled.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub scheduling_gates: Vec<PodSchedulingGate>,
-    /// What has no place here; see [`crate::api::Object::to_json`].
+    /// The fields that this type does not model; see [`crate::api::Object::to_json`].
     #[serde(skip)]
-    pub rest: Rest,
+    pub rest: RawFields,
 }
 
 /// Default `terminationGracePeriodSeconds` \[s\].
@@ -165,7 +164,7 @@ impl Default for PodSpec {
             volumes: Arc::default(),
             service_account_name: Str::new(),
             scheduling_gates: Vec::new(),
-            rest: Rest::default(),
+            rest: RawFields::default(),
         }
     }
 }
@@ -176,22 +175,22 @@ impl PodSpec {
     /// Source: kubernetes/kubernetes:pkg/apis/core/v1/helper/qos/qos.go.
     #[must_use]
     pub fn qos_class(&self) -> QosClass {
-        if let Some(stated) = self.stated_qos_class() {
-            return stated;
+        if let Some(class) = self.pod_level_qos_class() {
+            return class;
         }
         let mut guaranteed = true;
-        let mut asks = false;
+        let mut has_resources = false;
         for container in self.containers.iter().chain(self.init_containers.iter()) {
             let resources = &container.resources;
             for name in ["cpu", "memory"] {
                 let request = resources.requests.get(name).filter(|amount| amount.nano > 0);
                 let limit = resources.limits.get(name).filter(|amount| amount.nano > 0);
-                asks |= request.is_some() || limit.is_some();
+                has_resources |= request.is_some() || limit.is_some();
                 guaranteed &=
                     limit.is_some() && request.is_none_or(|request| Some(request) == limit);
             }
         }
-        match (asks, guaranteed) {
+        match (has_resources, guaranteed) {
             (false, _) => QosClass::BestEffort,
             (true, true) => QosClass::Guaranteed,
             (true, false) => QosClass::Burstable,
@@ -203,43 +202,43 @@ impl PodSpec {
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
 pub struct Container {
-    /// Unique in the pod.
+    /// The container name, unique within the pod.
     pub name: Str,
-    /// What runs.
+    /// The container image.
     pub image: Str,
-    /// `Always`, `IfNotPresent` or `Never`; empty: by the tag (`:latest` is always pulled).
+    /// `Always`, `IfNotPresent` or `Never`. The default depends on the tag; `:latest` is always pulled.
     #[serde(skip_serializing_if = "Str::is_empty")]
     pub image_pull_policy: Str,
-    /// What is run in place of the image's own program.
+    /// Overrides the image's entrypoint.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub command: Vec<Str>,
-    /// Its arguments.
+    /// The arguments of the entrypoint.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub args: Vec<Str>,
-    /// Ports that it listens on.
+    /// The ports that the container exposes.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub ports: Vec<ContainerPort>,
-    /// Environment variables, many at once; `env` has the last word.
+    /// Sources of environment variables. `env` takes precedence.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub env_from: Vec<EnvFromSource>,
-    /// Environment variables, one by one.
+    /// Individual environment variables.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub env: Vec<EnvVar>,
-    /// What it asks for and may use at most.
+    /// The resource requests and limits.
     pub resources: ResourceRequirements,
-    /// Which volumes it sees, and where.
+    /// The volumes to mount in the container.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub volume_mounts: Vec<VolumeMount>,
-    /// Whether it can take requests.
+    /// Checks whether the container can serve requests.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub readiness_probe: Option<Probe>,
-    /// Whether it must be started again.
+    /// Checks whether the container must be restarted.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub liveness_probe: Option<Probe>,
-    /// Whether it has finished starting; holds the other two back until then.
+    /// Checks whether the container has started. Other probes wait until it succeeds.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub startup_probe: Option<Probe>,
-    /// What is done after its start and before its end.
+    /// The `postStart` and `preStop` hooks.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub lifecycle: Option<Arc<Lifecycle>>,
     /// `Always` on an init container makes it a sidecar.
@@ -254,12 +253,12 @@ pub struct ContainerPort {
     /// A name that Services may use.
     #[serde(skip_serializing_if = "Str::is_empty")]
     pub name: Str,
-    /// The number.
+    /// The port number.
     pub container_port: i32,
-    /// The same port on the node; 0 for none.
+    /// The port to expose on the node, or 0 for none.
     #[serde(skip_serializing_if = "is_zero_port")]
     pub host_port: i32,
-    /// On which of the node's addresses; empty means all of them.
+    /// The node address to bind the host port to. Empty means all addresses.
     #[serde(rename = "hostIP", skip_serializing_if = "Str::is_empty")]
     pub host_ip: Str,
     /// `TCP`, `UDP` or `SCTP`; empty means TCP.
@@ -267,14 +266,14 @@ pub struct ContainerPort {
     pub protocol: Str,
 }
 
-/// What a container asks for and may use.
+/// The resource requests and limits of a container.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
 pub struct ResourceRequirements {
-    /// Set aside by the scheduler.
+    /// The resources that the scheduler reserves.
     #[serde(skip_serializing_if = "ResourceList::is_empty")]
     pub requests: ResourceList,
-    /// The most it may use.
+    /// The maximum resources that the container may use.
     #[serde(skip_serializing_if = "ResourceList::is_empty")]
     pub limits: ResourceList,
 }
@@ -289,8 +288,8 @@ fn is_zero_port(port: &i32) -> bool {
 }
 
 impl PodSpec {
-    /// The port number that `target` of a Service means on this pod; none when no container that goes on
-    /// running has a port of that name for `protocol`.
+    /// Resolves a Service's target port on this pod. Returns `None` if no application or sidecar container
+    /// has a port with that name and protocol.
     ///
     /// Source: kubernetes/endpointslice:utils.go `findPort`.
     #[must_use]
@@ -299,20 +298,22 @@ impl PodSpec {
             IntOrString::Int(number) => return Some(*number),
             IntOrString::String(name) => name,
         };
-        let is_sidecar = |own: &&Container| own.restart_policy == Some(RestartPolicy::Always);
-        let lasting = self.containers.iter().chain(self.init_containers.iter().filter(is_sidecar));
-        let wanted = if protocol.is_empty() { "TCP" } else { protocol };
-        let speaks = |own: &&ContainerPort| match own.protocol.as_str() {
-            "" => wanted == "TCP",
-            protocol => wanted == protocol,
+        let is_sidecar =
+            |container: &&Container| container.restart_policy == Some(RestartPolicy::Always);
+        let running = self.containers.iter().chain(self.init_containers.iter().filter(is_sidecar));
+        let expected = if protocol.is_empty() { "TCP" } else { protocol };
+        let has_protocol = |port: &&ContainerPort| match port.protocol.as_str() {
+            "" => expected == "TCP",
+            protocol => expected == protocol,
         };
-        let mut meant = lasting.flat_map(|own| &own.ports).filter(speaks);
-        meant.find(|port| port.name == *name).map(|port| port.container_port)
+        let mut ports = running.flat_map(|container| &container.ports).filter(has_protocol);
+        ports.find(|port| port.name == *name).map(|port| port.container_port)
     }
 }
 
 impl Describe for Pod {
-    const FACTS: Facts = facts!(Pod, "pods", ["po"], "v1", NAMESPACED, "pods", COUNTED, Simulated);
+    const FACTS: KindMetadata =
+        facts!(Pod, "pods", ["po"], "v1", NAMESPACED, "pods", COUNTED, Simulated);
     const TYPICAL_SIZE: usize = 2_400;
     const COLUMNS: &'static [Column<Self>] = crate::api::pods::pod_columns::COLUMNS;
     status_with_conditions!();
@@ -326,22 +327,27 @@ impl Describe for Pod {
     }
 
     fn prepare_for_create(&mut self) {
-        defaulting::new_pod(self);
+        defaulting::default_new_pod(self);
         let qos_class = Some(self.spec.qos_class());
         self.status = PodStatus { qos_class, ..PodStatus::default() };
         if !self.spec.scheduling_gates.is_empty() {
             // Source: kubernetes/kubernetes:pkg/registry/core/pod/strategy.go,
             // `applySchedulingGatedCondition`.
-            let why = arcstr::literal!("Scheduling is blocked due to non-empty scheduling gates");
+            let message =
+                arcstr::literal!("Scheduling is blocked due to non-empty scheduling gates");
             let reason = arcstr::literal!("SchedulingGated");
-            let gated =
-                Condition::new(crate::api::well_known_constants::POD_SCHEDULED, false, reason, why);
+            let gated = Condition::new(
+                crate::api::well_known_constants::POD_SCHEDULED,
+                false,
+                reason,
+                message,
+            );
             self.status.conditions.0.push(gated);
         }
     }
 
     fn prepare_for_update(&mut self, stored: &Self) {
-        defaulting::updated_pod(self, stored);
+        defaulting::default_updated_pod(self, stored);
     }
 
     fn same_spec(&self, other: &Self) -> bool {
@@ -349,7 +355,7 @@ impl Describe for Pod {
     }
 
     fn complete(this: &mut Arc<Self>) {
-        defaulting::pod(this);
+        defaulting::default_pod(this);
     }
 
     fn check(&self, errors: &mut Vec<FieldError>) {
@@ -366,7 +372,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_quality_of_service_follows_from_requests_and_limits() {
+    fn qos_class_follows_from_requests_and_limits() {
         let check = |requests: &[(&str, &str)], limits: &[(&str, &str)], want: QosClass| {
             let list = |pairs: &[(&str, &str)]| {
                 pairs
@@ -390,7 +396,7 @@ mod tests {
     }
 
     #[test]
-    fn a_service_finds_a_port_by_its_name_and_protocol() {
+    fn named_port_resolves_by_name_and_protocol() {
         let spec: PodSpec = serde_json::from_value(serde_json::json!({
             "containers": [{"name": "a", "ports": [
                 {"name": "dns", "containerPort": 53, "protocol": "UDP"},

@@ -2,70 +2,70 @@
 
 use serde::{Deserialize, Serialize};
 
-use crate::api::labels::{LabelSelector, Labels, Operator, Requirement};
+use crate::api::labels::{LabelRequirement, LabelSelector, Labels, Operator};
 use crate::api::meta::Str;
 use crate::api::pod::Pod;
 
-/// Next to which pods a pod must or would like to run, or must or would like not to.
+/// The required and preferred terms of pod affinity or anti-affinity.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
 pub struct PodAffinity {
-    /// Must hold when the pod is placed.
+    /// The terms that must be met when the pod is scheduled.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub required_during_scheduling_ignored_during_execution: Vec<PodAffinityTerm>,
-    /// Should hold when the pod is placed.
+    /// The terms that the scheduler prefers to meet.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub preferred_during_scheduling_ignored_during_execution: Vec<WeightedPodAffinityTerm>,
 }
 
-/// A preference.
+/// A preferred affinity term with its weight.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
 pub struct WeightedPodAffinityTerm {
-    /// How much it counts, 1 to 100.
+    /// The weight, from 1 to 100.
     pub weight: i32,
-    /// What is preferred.
+    /// The preferred term.
     pub pod_affinity_term: PodAffinityTerm,
 }
 
-/// Pods, and how near is near.
+/// Selects a set of pods and the topology that defines co-location.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
 pub struct PodAffinityTerm {
-    /// Which pods; missing means none.
+    /// Selects the pods. If unset, no pod matches.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub label_selector: Option<LabelSelector>,
-    /// In which namespaces; empty means that of the pod itself.
+    /// The namespaces to match. Empty means the pod's own namespace.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub namespaces: Vec<Str>,
-    /// In which namespaces, by their labels; an empty selector means all.
+    /// Selects namespaces by label. An empty selector matches all.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub namespace_selector: Option<LabelSelector>,
-    /// The node label whose equal values are near.
+    /// Nodes with the same value of this label count as co-located.
     pub topology_key: Str,
-    /// Label keys of the pod whose values the others must have, too.
+    /// Label keys for which matching pods must have this pod's value.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub match_label_keys: Vec<Str>,
-    /// Label keys of the pod whose values the others must not have.
+    /// Label keys for which matching pods must not have this pod's value.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub mismatch_label_keys: Vec<Str>,
 }
 
 impl PodAffinity {
-    /// Whether a term speaks of pods in other namespaces.
+    /// Whether any term can match pods in other namespaces.
     #[must_use]
     pub fn crosses_namespaces(&self) -> bool {
         let preferred = self.preferred_during_scheduling_ignored_during_execution.iter();
         let preferred = preferred.map(|weighted| &weighted.pod_affinity_term);
-        let mut all =
+        let mut terms =
             self.required_during_scheduling_ignored_during_execution.iter().chain(preferred);
-        all.any(|term| !term.namespaces.is_empty() || term.namespace_selector.is_some())
+        terms.any(|term| !term.namespaces.is_empty() || term.namespace_selector.is_some())
     }
 }
 
 impl PodAffinityTerm {
-    /// Whether the term of `owner` means `other`, whose namespace is asked whether a selector of
-    /// namespaces that is not empty selects it.
+    /// Whether this term of `owner` matches `other`. `selects_namespace` evaluates a non-empty namespace
+    /// selector against the namespace of `other`.
     ///
     /// Source: kubernetes/kube-scheduler:framework/types.go, `AffinityTerm.Matches`;
     /// kubernetes/kubernetes:pkg/registry/core/pod/strategy.go, `applyMatchLabelKeys…`.
@@ -77,26 +77,33 @@ impl PodAffinityTerm {
         selects_namespace: impl FnOnce(&LabelSelector) -> bool,
     ) -> bool {
         let namespace = &other.metadata.namespace;
-        let own = self.namespaces.is_empty() && self.namespace_selector.is_none();
-        let (mine, theirs) = (&owner.metadata.labels, &other.metadata.labels);
+        let implicit = self.namespaces.is_empty() && self.namespace_selector.is_none();
+        let (labels, other_labels) = (&owner.metadata.labels, &other.metadata.labels);
         let selected =
             |selector: &LabelSelector| selector.is_empty() || selects_namespace(selector);
         (self.namespaces.contains(namespace)
-            || own && *namespace == owner.metadata.namespace
+            || implicit && *namespace == owner.metadata.namespace
             || self.namespace_selector.as_ref().is_some_and(selected))
-            && self.label_selector.as_ref().is_some_and(|selector| selector.matches(theirs))
-            && self.match_label_keys.iter().all(|key| agrees(key, Operator::In, (mine, theirs)))
+            && self.label_selector.as_ref().is_some_and(|selector| selector.matches(other_labels))
+            && self
+                .match_label_keys
+                .iter()
+                .all(|key| matches_label_key(key, Operator::In, (labels, other_labels)))
             && self
                 .mismatch_label_keys
                 .iter()
-                .all(|key| agrees(key, Operator::NotIn, (mine, theirs)))
+                .all(|key| matches_label_key(key, Operator::NotIn, (labels, other_labels)))
     }
 }
 
-/// Whether the other pod's value of `key` is (`In`) or is not (`NotIn`) this pod's; a key that this
-/// pod lacks demands nothing.
-fn agrees(key: &Str, operator: Operator, (mine, theirs): (&Labels, &Labels)) -> bool {
-    mine.get(key).is_none_or(|value| {
-        Requirement { key: key.clone(), operator, values: vec![value.clone()] }.matches(theirs)
+/// Compares both pods' values of `key` using `In` or `NotIn`. Always true if this pod lacks the key.
+fn matches_label_key(
+    key: &Str,
+    operator: Operator,
+    (labels, other_labels): (&Labels, &Labels),
+) -> bool {
+    labels.get(key).is_none_or(|value| {
+        LabelRequirement { key: key.clone(), operator, values: vec![value.clone()] }
+            .matches(other_labels)
     })
 }

@@ -10,58 +10,55 @@ use crate::api::pod_status::{ContainerStateTerminated, ContainerStatus, PodStatu
 use crate::api::printer_columns::{self, Column};
 use crate::api::well_known_constants;
 
-/// The reason of a pod whose node does not answer.
+/// The status reason of a pod whose node is unreachable.
 /// Source: kubernetes/kubernetes:pkg/util/node/node.go `NodeUnreachablePodReason`.
 const NODE_LOST: &str = "NodeLost";
 
-/// The table of pods.
 pub(crate) const COLUMNS: &[Column<Pod>] = &[
     Column::NAME,
-    Column::new("Ready", |it, _| {
-        let sidecars = it.spec.init_containers.iter().filter(|own| is_sidecar(own)).count();
-        format!("{}/{}", Counts::of(it).ready, it.spec.containers.len() + sidecars)
+    Column::new("Ready", |pod, _| {
+        let sidecars = pod.spec.init_containers.iter().filter(|spec| is_sidecar(spec)).count();
+        format!("{}/{}", ContainerCounts::from_pod(pod).ready, pod.spec.containers.len() + sidecars)
     }),
-    Column::new("Status", |it, _| word(it)),
-    Column::new("Restarts", |it, now| Counts::of(it).restarts.shown(now)),
+    Column::new("Status", |pod, _| format_status(pod)),
+    Column::new("Restarts", |pod, now| ContainerCounts::from_pod(pod).restarts.format(now)),
     Column::AGE,
-    Column::wide("IP", |it, _| {
-        let first = it.metadata.rest.at("/status/podIPs/0/ip").and_then(Value::as_str);
-        let own = Some(it.status.pod_ip.as_str()).filter(|own| !own.is_empty());
-        printer_columns::or_none(own.or(first).unwrap_or_default())
+    Column::wide("IP", |pod, _| {
+        let first = pod.metadata.rest.at("/status/podIPs/0/ip").and_then(Value::as_str);
+        let ip = Some(pod.status.pod_ip.as_str()).filter(|ip| !ip.is_empty());
+        printer_columns::or_none(ip.or(first).unwrap_or_default())
     }),
-    Column::wide("Node", |it, _| printer_columns::or_none(&it.spec.node_name)),
-    Column::wide("Nominated Node", |it, _| {
-        printer_columns::or_none(&it.status.nominated_node_name)
+    Column::wide("Node", |pod, _| printer_columns::or_none(&pod.spec.node_name)),
+    Column::wide("Nominated Node", |pod, _| {
+        printer_columns::or_none(&pod.status.nominated_node_name)
     }),
-    Column::wide("Readiness Gates", readiness_gates),
+    Column::wide("Readiness Gates", format_readiness_gates),
 ];
 
 fn is_sidecar(container: &Container) -> bool {
     container.restart_policy == Some(RestartPolicy::Always)
 }
 
-/// How many of the conditions that others must set hold: `1/3`.
-fn readiness_gates(pod: &Pod, _: Time) -> String {
+/// Formats the number of satisfied readiness gates, such as `1/3`.
+fn format_readiness_gates(pod: &Pod, _: Time) -> String {
     let gates = pod.spec.rest.get("readinessGates").and_then(Value::as_array);
     let Some(gates) = gates.filter(|gates| !gates.is_empty()) else {
         return printer_columns::or_none("");
     };
     let kind = |gate: &Value| gate.get("conditionType").and_then(Value::as_str).map(str::to_owned);
-    let holds = |kind: &String| pod.status.conditions.is_true(kind);
-    format!("{}/{}", gates.iter().filter_map(kind).filter(holds).count(), gates.len())
+    let is_true = |kind: &String| pod.status.conditions.is_true(kind);
+    format!("{}/{}", gates.iter().filter_map(kind).filter(is_true).count(), gates.len())
 }
 
-/// What the containers of a pod come to in numbers.
 #[derive(Clone, Copy, Default)]
-struct Counts {
-    /// Those that take requests.
+struct ContainerCounts {
     ready: usize,
     restarts: Restarts,
-    /// The place of the init container that is at work.
-    at_work: Option<usize>,
+    /// The index of the first init container that has not finished.
+    current_init: Option<usize>,
 }
 
-/// How often containers were started again, and when one of them last ended.
+/// The total restart count and the time of the last termination.
 #[derive(Clone, Copy, Default)]
 struct Restarts {
     count: i32,
@@ -69,51 +66,51 @@ struct Restarts {
 }
 
 impl Restarts {
-    fn add(&mut self, own: &ContainerStatus) {
-        self.count += own.restart_count;
-        let end = own.last_state.terminated.as_ref().map(|end| end.finished_at);
-        // Nobody wrote when: no time to show.
+    fn add(&mut self, status: &ContainerStatus) {
+        self.count += status.restart_count;
+        let end = status.last_state.terminated.as_ref().map(|end| end.finished_at);
+        // Ignore an unset timestamp.
         self.last_end = self.last_end.max(end.filter(|end| *end != Time::default()));
     }
 
-    /// `3 (20s ago)`
-    fn shown(self, now: Time) -> String {
+    /// Formats the column like `3 (20s ago)`.
+    fn format(self, now: Time) -> String {
         let Restarts { count, last_end } = self;
         match last_end.filter(|_| count != 0) {
-            Some(end) => format!("{count} ({} ago)", printer_columns::since(Some(end), now)),
+            Some(end) => format!("{count} ({} ago)", printer_columns::format_age(Some(end), now)),
             None => count.to_string(),
         }
     }
 }
 
-impl Counts {
-    /// Restarts of init containers that are done do not count any more.
-    fn of(pod: &Pod) -> Counts {
-        let mut counts = Counts::default();
-        let (mut of_all, mut of_sidecars) = (Restarts::default(), Restarts::default());
-        for (place, own) in pod.status.init_container_statuses.iter().enumerate() {
-            let spec = pod.spec.init_containers.iter().rfind(|spec| spec.name == own.name);
-            let is_beside = spec.is_some_and(is_sidecar);
-            of_all.add(own);
-            if is_beside {
-                of_sidecars.add(own);
+impl ContainerCounts {
+    /// Init container restarts are no longer counted once the pod is initialized.
+    fn from_pod(pod: &Pod) -> ContainerCounts {
+        let mut counts = ContainerCounts::default();
+        let (mut init_restarts, mut sidecar_restarts) = (Restarts::default(), Restarts::default());
+        for (index, status) in pod.status.init_container_statuses.iter().enumerate() {
+            let spec = pod.spec.init_containers.iter().rfind(|spec| spec.name == status.name);
+            let sidecar = spec.is_some_and(is_sidecar);
+            init_restarts.add(status);
+            if sidecar {
+                sidecar_restarts.add(status);
             }
-            if own.state.terminated.as_ref().is_some_and(|end| end.exit_code == 0) {
+            if status.state.terminated.as_ref().is_some_and(|end| end.exit_code == 0) {
                 continue;
             }
-            if is_beside && own.started == Some(true) {
-                counts.ready += usize::from(own.ready);
+            if sidecar && status.started == Some(true) {
+                counts.ready += usize::from(status.ready);
                 continue;
             }
-            counts.at_work = Some(place);
+            counts.current_init = Some(index);
             break;
         }
-        counts.restarts = of_all;
-        if counts.at_work.is_none() || is_initialized(pod) {
-            counts.restarts = of_sidecars;
-            for own in &pod.status.container_statuses {
-                counts.restarts.add(own);
-                counts.ready += usize::from(is_serving(own));
+        counts.restarts = init_restarts;
+        if counts.current_init.is_none() || is_initialized(pod) {
+            counts.restarts = sidecar_restarts;
+            for status in &pod.status.container_statuses {
+                counts.restarts.add(status);
+                counts.ready += usize::from(is_serving(status));
             }
         }
         counts
@@ -124,16 +121,14 @@ fn is_initialized(pod: &Pod) -> bool {
     pod.status.conditions.is_true(well_known_constants::INITIALIZED.as_str())
 }
 
-/// Whether a container runs and takes requests.
-fn is_serving(own: &ContainerStatus) -> bool {
-    let state = &own.state;
-    let waits = state.waiting.as_ref().is_some_and(|it| !it.reason.is_empty());
-    own.ready && state.running.is_some() && state.terminated.is_none() && !waits
+fn is_serving(status: &ContainerStatus) -> bool {
+    let state = &status.state;
+    let is_waiting = state.waiting.as_ref().is_some_and(|waiting| !waiting.reason.is_empty());
+    status.ready && state.running.is_some() && state.terminated.is_none() && !is_waiting
 }
 
-/// One word for the state of all containers. Init containers have the first word, as long as one of
-/// them is at work.
-fn word(pod: &Pod) -> String {
+/// Formats the STATUS column. An unfinished init container takes precedence.
+fn format_status(pod: &Pod) -> String {
     let status = &pod.status;
     if pod.metadata.is_terminating() {
         if status.reason == NODE_LOST {
@@ -143,43 +138,45 @@ fn word(pod: &Pod) -> String {
             return "Terminating".to_owned();
         }
     }
-    let Some(place) = Counts::of(pod).at_work else {
-        return word_of_containers(pod, first_word(status));
+    let Some(index) = ContainerCounts::from_pod(pod).current_init else {
+        return containers_reason(pod, pod_reason(status));
     };
-    let progress = || format!("{place}/{}", pod.spec.init_containers.len());
-    let said = status.init_container_statuses.get(place).and_then(init_word);
-    let word = format!("Init:{}", said.unwrap_or_else(progress));
-    if is_initialized(pod) { word_of_containers(pod, word) } else { word }
+    let progress = || format!("{index}/{}", pod.spec.init_containers.len());
+    let detail = status.init_container_statuses.get(index).and_then(init_reason);
+    let reason = format!("Init:{}", detail.unwrap_or_else(progress));
+    if is_initialized(pod) { containers_reason(pod, reason) } else { reason }
 }
 
-/// The first container that has something to say gives the word, else it stays.
-fn word_of_containers(pod: &Pod, mut word: String) -> String {
+/// Returns the reason of the first waiting or terminated container, or `reason` if there is none.
+fn containers_reason(pod: &Pod, mut reason: String) -> String {
     let (mut is_running, mut error) = (false, None);
-    for own in pod.status.container_statuses.iter().rev() {
-        if let Some(waiting) = own.state.waiting.as_ref().filter(|it| !it.reason.is_empty()) {
-            word = waiting.reason.to_string();
-        } else if let Some(end) = &own.state.terminated {
-            word = end_word(end);
-            error = (end.exit_code != 0).then(|| word.clone()).or(error);
-        } else if is_serving(own) {
+    for status in pod.status.container_statuses.iter().rev() {
+        if let Some(waiting) =
+            status.state.waiting.as_ref().filter(|waiting| !waiting.reason.is_empty())
+        {
+            reason = waiting.reason.to_string();
+        } else if let Some(end) = &status.state.terminated {
+            reason = termination_reason(end);
+            error = (end.exit_code != 0).then(|| reason.clone()).or(error);
+        } else if is_serving(status) {
             is_running = true;
         }
     }
-    // One that has done its work does not speak for one that runs or has failed.
-    if word == "Completed" {
+    // Do not show `Completed` while another container is running or has failed.
+    if reason == "Completed" {
         if is_running && pod.is_ready() {
-            word = "Running".to_owned();
+            reason = "Running".to_owned();
         } else if let Some(error) = error {
-            word = error;
+            reason = error;
         } else if is_running {
-            word = "NotReady".to_owned();
+            reason = "NotReady".to_owned();
         }
     }
-    word
+    reason
 }
 
-/// What is said of the pod as a whole.
-fn first_word(status: &PodStatus) -> String {
+/// Returns the pod-level reason, or the phase if there is none.
+fn pod_reason(status: &PodStatus) -> String {
     let scheduled = status.conditions.get(well_known_constants::POD_SCHEDULED.as_str());
     let gated = scheduled.filter(|condition| condition.reason == "SchedulingGated");
     match gated {
@@ -189,16 +186,16 @@ fn first_word(status: &PodStatus) -> String {
     }
 }
 
-/// What an init container that is not done says; none when it only needs time.
-fn init_word(own: &ContainerStatus) -> Option<String> {
-    if let Some(end) = &own.state.terminated {
-        return Some(end_word(end));
+/// Returns why an init container has failed or is waiting, or `None` if it is progressing normally.
+fn init_reason(status: &ContainerStatus) -> Option<String> {
+    if let Some(end) = &status.state.terminated {
+        return Some(termination_reason(end));
     }
-    let reason = own.state.waiting.as_ref()?.reason.as_str();
+    let reason = status.state.waiting.as_ref()?.reason.as_str();
     (!["", "PodInitializing"].contains(&reason)).then(|| reason.to_owned())
 }
 
-fn end_word(end: &ContainerStateTerminated) -> String {
+fn termination_reason(end: &ContainerStateTerminated) -> String {
     if end.reason.is_empty() {
         return format!("ExitCode:{}", end.exit_code);
     }

@@ -7,19 +7,19 @@ use serde::{Deserialize, Serialize};
 use crate::api::meta::Str;
 use crate::api::pod::Container;
 
-/// The value of a variable that a program has, and that was not read because it may be a password.
-pub const UNTOLD: &str = ".";
+/// The placeholder for a variable's value that was not read because it may be a password.
+pub const REDACTED_VALUE: &str = ".";
 
 /// One environment variable.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
 pub struct EnvVar {
-    /// Its name.
+    /// The name of the variable.
     pub name: Str,
-    /// Its value, where it is written down.
+    /// The literal value.
     #[serde(skip_serializing_if = "Str::is_empty")]
     pub value: Str,
-    /// Or where the value comes from.
+    /// The source of the value, if it is not a literal.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub value_from: Option<Arc<EnvVarSource>>,
 }
@@ -36,8 +36,8 @@ pub struct EnvVarSource {
     pub secret_key_ref: Option<KeySelector>,
     /// A field of the pod itself.
     #[serde(skip_serializing_if = "Option::is_none")]
-    pub field_ref: Option<FieldSelector>,
-    /// What a container asks for or may use.
+    pub field_ref: Option<ObjectFieldSelector>,
+    /// A resource request or limit of a container.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub resource_field_ref: Option<ResourceFieldSelector>,
 }
@@ -46,12 +46,12 @@ pub struct EnvVarSource {
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
 pub struct KeySelector {
-    /// The object.
+    /// The name of the ConfigMap or Secret.
     #[serde(skip_serializing_if = "Str::is_empty")]
     pub name: Str,
-    /// The key.
+    /// The key to select.
     pub key: Str,
-    /// Whether the container starts without it. Default: no.
+    /// Whether the key may be missing. Default: false.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub optional: Option<bool>,
 }
@@ -59,11 +59,12 @@ pub struct KeySelector {
 /// A field of the pod: `metadata.name`, `status.podIP`.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
-pub struct FieldSelector {
-    /// The version whose fields are meant. Default: `v1`.
+#[serde(rename = "FieldSelector")]
+pub struct ObjectFieldSelector {
+    /// The API version that the path refers to. Default: `v1`.
     #[serde(skip_serializing_if = "Str::is_empty")]
     pub api_version: Str,
-    /// The path.
+    /// The path of the field.
     pub field_path: Str,
 }
 
@@ -71,12 +72,12 @@ pub struct FieldSelector {
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
 pub struct ResourceFieldSelector {
-    /// Whose; empty means the container that asks.
+    /// The container name. Empty means the current container.
     #[serde(skip_serializing_if = "Str::is_empty")]
     pub container_name: Str,
-    /// Which.
+    /// The resource to select, such as `limits.memory`.
     pub resource: Str,
-    /// In which unit: `1`, `1m`, `1Mi`.
+    /// The unit of the result, such as `1`, `1m` or `1Mi`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub divisor: Option<crate::api::Quantity>,
 }
@@ -85,13 +86,13 @@ pub struct ResourceFieldSelector {
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
 pub struct EnvFromSource {
-    /// Put before every name.
+    /// A prefix for each variable name.
     #[serde(skip_serializing_if = "Str::is_empty")]
     pub prefix: Str,
-    /// The ConfigMap.
+    /// The ConfigMap to read.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub config_map_ref: Option<SourceRef>,
-    /// Or the Secret.
+    /// The Secret to read.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub secret_ref: Option<SourceRef>,
 }
@@ -100,10 +101,10 @@ pub struct EnvFromSource {
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
 pub struct SourceRef {
-    /// The object.
+    /// The name of the ConfigMap or Secret.
     #[serde(skip_serializing_if = "Str::is_empty")]
     pub name: Str,
-    /// Whether the container starts without it. Default: no.
+    /// Whether the object may be missing. Default: false.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub optional: Option<bool>,
 }
@@ -116,6 +117,6 @@ impl Container {
             source.config_map_key_ref.is_some() || source.secret_key_ref.is_some()
         };
         !self.env_from.is_empty()
-            || self.env.iter().any(|own| own.value_from.as_ref().is_some_and(from_key))
+            || self.env.iter().any(|var| var.value_from.as_ref().is_some_and(from_key))
     }
 }

@@ -8,35 +8,34 @@ use crate::api::intstr::IntOrString;
 use crate::api::meta::Str;
 use crate::api::pod::Container;
 
-/// A regular check of a container: one of `exec`, `httpGet`, `tcpSocket` and `grpc`.
+/// A periodic health check of a container: one of `exec`, `httpGet`, `tcpSocket` and `grpc`.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
 pub struct Probe {
-    /// A command.
+    /// Runs a command in the container.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub exec: Option<Arc<ExecAction>>,
-    /// A request.
+    /// Sends an HTTP GET request.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub http_get: Option<Arc<HttpGetAction>>,
-    /// A connection.
+    /// Opens a TCP connection.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub tcp_socket: Option<Arc<TcpSocketAction>>,
-    /// A call.
+    /// Calls the gRPC health service.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub grpc: Option<Arc<GrpcAction>>,
-    /// Wait before the first check \[s\]. Default: 0.
+    /// Seconds before the first probe. Default: 0.
     #[serde(skip_serializing_if = "is_zero")]
     pub initial_delay_seconds: i32,
-    /// Between checks \[s\]. Default: 10.
+    /// Seconds between probes. Default: 10.
     pub period_seconds: i32,
-    /// Longest answer \[s\]. Default: 1.
+    /// Seconds after which a probe times out. Default: 1.
     pub timeout_seconds: i32,
-    /// Successes in a row that turn it to good. Default: 1.
+    /// The consecutive successes needed to pass. Default: 1.
     pub success_threshold: i32,
-    /// Failures in a row that turn it to bad. Default: 3.
+    /// The consecutive failures needed to fail. Default: 3.
     pub failure_threshold: i32,
-    /// How long the container gets to end after too many failures \[s\]; unset means what the pod
-    /// gives. Not for readiness.
+    /// The grace period in seconds when the probe fails. Defaults to the pod's. Not used by readiness probes.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub termination_grace_period_seconds: Option<i64>,
 }
@@ -68,7 +67,7 @@ impl Default for Probe {
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
 pub struct ExecAction {
-    /// Program and arguments; there is no shell around it.
+    /// The program and its arguments. They are not run in a shell.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub command: Vec<Str>,
 }
@@ -77,18 +76,18 @@ pub struct ExecAction {
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
 pub struct HttpGetAction {
-    /// The path.
+    /// The request path.
     #[serde(skip_serializing_if = "Str::is_empty")]
     pub path: Str,
-    /// The port, by number or by the name that the container gives it.
+    /// The number or name of the container port.
     pub port: IntOrString,
-    /// Whom to ask; empty means the pod.
+    /// The host to connect to. Defaults to the pod IP.
     #[serde(skip_serializing_if = "Str::is_empty")]
     pub host: Str,
     /// `HTTP` or `HTTPS`.
     #[serde(skip_serializing_if = "Str::is_empty")]
     pub scheme: Str,
-    /// Further headers.
+    /// Additional request headers.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub http_headers: Vec<HttpHeader>,
 }
@@ -97,9 +96,9 @@ pub struct HttpGetAction {
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
 pub struct HttpHeader {
-    /// Its name.
+    /// The header name.
     pub name: Str,
-    /// Its value.
+    /// The header value.
     pub value: Str,
 }
 
@@ -107,9 +106,9 @@ pub struct HttpHeader {
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
 pub struct TcpSocketAction {
-    /// The port, by number or by the name that the container gives it.
+    /// The number or name of the container port.
     pub port: IntOrString,
-    /// Whom to ask; empty means the pod.
+    /// The host to connect to. Defaults to the pod IP.
     #[serde(skip_serializing_if = "Str::is_empty")]
     pub host: Str,
 }
@@ -118,47 +117,47 @@ pub struct TcpSocketAction {
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
 pub struct GrpcAction {
-    /// The port.
+    /// The port number.
     pub port: i32,
-    /// Which service is asked about.
+    /// The name of the service to check.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub service: Option<Str>,
 }
 
-/// Nothing for a while.
+/// A hook action that sleeps.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
 pub struct SleepAction {
-    /// How long \[s\].
+    /// The duration in seconds.
     pub seconds: i64,
 }
 
-/// What is done at the beginning and before the end of a container.
+/// The lifecycle hooks of a container.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
 pub struct Lifecycle {
-    /// Right after the start; if it fails, the container is killed.
+    /// Runs right after the container starts. If it fails, the container is killed.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub post_start: Option<LifecycleHandler>,
-    /// Before SIGTERM, within the grace period.
+    /// Runs before SIGTERM, within the grace period.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub pre_stop: Option<LifecycleHandler>,
-    /// The signal in place of SIGTERM.
+    /// The signal to send instead of SIGTERM.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub stop_signal: Option<Str>,
 }
 
-/// What a hook does; exactly one is set.
+/// The action of a hook. Exactly one field is set.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
 pub struct LifecycleHandler {
-    /// A command.
+    /// Runs a command in the container.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub exec: Option<ExecAction>,
-    /// A request.
+    /// Sends an HTTP GET request.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub http_get: Option<HttpGetAction>,
-    /// Nothing for a while.
+    /// Sleeps for a fixed time.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub sleep: Option<SleepAction>,
 }
@@ -177,7 +176,7 @@ impl Default for TcpSocketAction {
 }
 
 impl Container {
-    /// The number of a port that a probe or hook names; none when the container has no such port.
+    /// Resolves the port of a probe or hook. Returns `None` if the container has no such port.
     ///
     /// Source: kubernetes/kubernetes:pkg/probe/util.go `ResolveContainerPort`.
     #[must_use]
@@ -185,19 +184,19 @@ impl Container {
         match port {
             IntOrString::Int(number) => Some(*number),
             IntOrString::String(name) => {
-                let named = self.ports.iter().find(|known| known.name == *name);
-                named.map(|known| known.container_port).or_else(|| name.parse().ok())
+                let named = self.ports.iter().find(|declared| declared.name == *name);
+                named.map(|declared| declared.container_port).or_else(|| name.parse().ok())
             }
         }
     }
 
-    /// Its hook right after the start.
+    /// Returns the `postStart` hook.
     #[must_use]
     pub fn post_start(&self) -> Option<&LifecycleHandler> {
         self.lifecycle.as_deref()?.post_start.as_ref()
     }
 
-    /// Its hook before the end.
+    /// Returns the `preStop` hook.
     #[must_use]
     pub fn pre_stop(&self) -> Option<&LifecycleHandler> {
         self.lifecycle.as_deref()?.pre_stop.as_ref()

@@ -1,9 +1,9 @@
 //! Computes the total resource requests and limits of a pod.
 //!
-//! Containers run together, so they add up; init containers run one after the other, so only the
-//! greatest counts, each together with the sidecars started before it; sidecars stay and add up.
+//! Application containers and sidecars run concurrently, so they are summed. Init containers run in sequence,
+//! so only the largest counts, plus the sidecars started before it.
 //!
-//! What the pod states as a whole (`spec.resources`) counts instead, for what it names.
+//! Pod-level resources (`spec.resources`) override the total for the resources that they name.
 //!
 //! Source: kubernetes/component-helpers:resource/helpers.go, `PodRequests`, `PodLimits`.
 
@@ -14,63 +14,65 @@ use crate::api::pod::{Container, PodSpec, RestartPolicy};
 use crate::api::pod_status::QosClass;
 use crate::api::quantity::{Quantity, ResourceList};
 
-/// Adds the amounts of `more`.
-pub fn add(list: &mut ResourceList, more: &ResourceList) {
-    for (name, amount) in more {
-        let known = list.entry(name.clone()).or_default();
-        *known = known.plus(*amount);
+/// Adds the amounts of `other` to `list`.
+pub fn add(list: &mut ResourceList, other: &ResourceList) {
+    for (name, amount) in other {
+        let entry = list.entry(name.clone()).or_default();
+        *entry = entry.plus(*amount);
     }
 }
 
 /// Raises every amount to at least that of `other`.
-fn raise(list: &mut ResourceList, other: &ResourceList) {
+fn max_in_place(list: &mut ResourceList, other: &ResourceList) {
     for (name, amount) in other {
-        let known = list.entry(name.clone()).or_insert(*amount);
-        *known = (*known).max(*amount);
+        let entry = list.entry(name.clone()).or_insert(*amount);
+        *entry = (*entry).max(*amount);
     }
 }
 
-/// What can be stated for a pod as a whole.
 /// Source: helpers.go, `IsSupportedPodLevelResource`.
-fn is_of_pods(name: &str) -> bool {
+fn is_pod_level_resource(name: &str) -> bool {
     ["cpu", "memory"].contains(&name) || name.starts_with("hugepages-")
 }
 
 impl PodSpec {
-    /// Whether the pod states requests or limits for all its containers together.
+    /// Whether the pod sets pod-level requests or limits.
     #[must_use]
     pub fn states_resources(&self) -> bool {
-        !self.stated("requests").is_empty() || !self.stated("limits").is_empty()
+        !self.pod_level_resources("requests").is_empty()
+            || !self.pod_level_resources("limits").is_empty()
     }
 
-    /// `requests` or `limits` of the pod as a whole.
-    fn stated(&self, list: &str) -> ResourceList {
-        let stated = self.rest.get("resources").and_then(|own| own.get(list));
-        let stated = stated.and_then(|own| json_deserializer::read::<ResourceList>(own).ok());
-        let mut stated = stated.unwrap_or_default();
-        stated.retain(|name, _| is_of_pods(name));
-        stated
+    /// Returns the pod-level `requests` or `limits`.
+    fn pod_level_resources(&self, list: &str) -> ResourceList {
+        let pod_level = self.rest.get("resources").and_then(|json| json.get(list));
+        let pod_level =
+            pod_level.and_then(|json| json_deserializer::read::<ResourceList>(json).ok());
+        let mut pod_level = pod_level.unwrap_or_default();
+        pod_level.retain(|name, _| is_pod_level_resource(name));
+        pod_level
     }
 
-    /// The quality-of-service class of a pod that states resources as a whole: only those count.
+    /// Returns the QoS class from pod-level resources, which override those of the containers.
     ///
     /// Source: kubernetes/kubernetes:pkg/apis/core/v1/helper/qos/qos.go `ComputePodQOS`,
     /// pkg/apis/core/v1/defaults.go `defaultPodRequests`.
-    pub(crate) fn stated_qos_class(&self) -> Option<QosClass> {
+    pub(crate) fn pod_level_qos_class(&self) -> Option<QosClass> {
         self.rest.get("resources")?;
-        let limits = self.stated("limits");
+        let limits = self.pod_level_resources("limits");
         let mut requests = limits.clone();
         if !limits.is_empty() {
-            // A limit counts as a request only where no container asks for anything.
-            requests.extend(self.total(|container| &container.resources.requests));
+            // A pod-level request defaults to the limit only if no container requests that resource.
+            requests.extend(self.aggregate_containers(|container| &container.resources.requests));
         }
-        requests.extend(self.stated("requests"));
-        let asks = |list: &ResourceList, name: &str| list.get(name).is_some_and(|it| it.nano > 0);
+        requests.extend(self.pod_level_resources("requests"));
+        let is_set =
+            |list: &ResourceList, name: &str| list.get(name).is_some_and(|amount| amount.nano > 0);
         let names = ["cpu", "memory"];
-        if !names.iter().any(|name| asks(&requests, name)) {
+        if !names.iter().any(|name| is_set(&requests, name)) {
             return None;
         }
-        let equal = |name: &&str| asks(&limits, name) && limits.get(*name) == requests.get(*name);
+        let equal = |name: &&str| is_set(&limits, name) && limits.get(*name) == requests.get(*name);
         let guaranteed = names.iter().all(equal);
         Some(if guaranteed { QosClass::Guaranteed } else { QosClass::Burstable })
     }
@@ -78,12 +80,12 @@ impl PodSpec {
     /// The requests of the whole pod.
     #[must_use]
     pub fn requests(&self) -> ResourceList {
-        let mut sum = self.total(|container| &container.resources.requests);
-        // Without a request the limit counts as one.
-        for (name, limit) in self.stated("limits") {
+        let mut sum = self.aggregate_containers(|container| &container.resources.requests);
+        // A missing request defaults to the limit.
+        for (name, limit) in self.pod_level_resources("limits") {
             sum.entry(name).or_insert(limit);
         }
-        sum.extend(self.stated("requests"));
+        sum.extend(self.pod_level_resources("requests"));
         add(&mut sum, &self.overhead);
         sum
     }
@@ -91,8 +93,8 @@ impl PodSpec {
     /// The limits of the whole pod; the overhead counts only where there is a limit.
     #[must_use]
     pub fn limits(&self) -> ResourceList {
-        let mut sum = self.total(|container| &container.resources.limits);
-        sum.extend(self.stated("limits"));
+        let mut sum = self.aggregate_containers(|container| &container.resources.limits);
+        sum.extend(self.pod_level_resources("limits"));
         for (name, amount) in &mut sum {
             if let Some(overhead) = self.overhead.get(name) {
                 *amount = amount.plus(*overhead);
@@ -101,65 +103,68 @@ impl PodSpec {
         sum
     }
 
-    /// The most memory that the containers may hold together; none while one of them has no bound.
+    /// Returns the pod's total memory limit, or `None` if any container is unlimited.
     ///
     /// Source: kubernetes/kubernetes:pkg/kubelet/cm/helpers_linux.go `ResourceConfigForPod`.
     #[must_use]
     pub fn memory_bound(&self) -> Option<Quantity> {
-        let bounds = |list: &ResourceList| list.get("memory").is_some_and(|own| own.nano > 0);
-        let mut all = self.containers.iter().chain(&*self.init_containers);
-        let is_bound =
-            all.all(|own| bounds(&own.resources.limits)) || bounds(&self.stated("limits"));
-        self.limits().get("memory").copied().filter(|_| is_bound)
+        let has_limit =
+            |list: &ResourceList| list.get("memory").is_some_and(|amount| amount.nano > 0);
+        let mut containers = self.containers.iter().chain(&*self.init_containers);
+        let is_limited = containers.all(|container| has_limit(&container.resources.limits))
+            || has_limit(&self.pod_level_resources("limits"));
+        self.limits().get("memory").copied().filter(|_| is_limited)
     }
 
-    /// The memory that the pod as a whole asks for beyond what its containers do \[bytes\].
+    /// Returns the bytes by which the pod-level memory request exceeds the containers' total.
     ///
     /// Source: kubernetes/kubernetes:pkg/kubelet/qos/helpers.go `remainingPodMemReqPerContainer`.
     #[must_use]
     pub fn unshared_memory(&self) -> i64 {
-        let Some(stated) = self.stated("requests").get("memory").copied() else { return 0 };
-        let asked = self.total(|container| &container.resources.requests);
-        (stated.value() - asked.get("memory").map_or(0, |own| own.value())).max(0)
+        let Some(pod_level) = self.pod_level_resources("requests").get("memory").copied() else {
+            return 0;
+        };
+        let requests = self.aggregate_containers(|container| &container.resources.requests);
+        (pod_level.value() - requests.get("memory").map_or(0, |amount| amount.value())).max(0)
     }
 
-    fn total(&self, list: impl Fn(&Container) -> &ResourceList) -> ResourceList {
+    fn aggregate_containers(&self, list: impl Fn(&Container) -> &ResourceList) -> ResourceList {
         let mut sum = ResourceList::new();
         for container in &*self.containers {
             add(&mut sum, list(container));
         }
-        let (mut sidecars, mut greatest) = (ResourceList::new(), ResourceList::new());
+        let (mut sidecars, mut peak) = (ResourceList::new(), ResourceList::new());
         for container in &*self.init_containers {
             if container.restart_policy == Some(RestartPolicy::Always) {
                 add(&mut sum, list(container));
                 add(&mut sidecars, list(container));
-                raise(&mut greatest, &sidecars);
+                max_in_place(&mut peak, &sidecars);
             } else {
                 let mut together = sidecars.clone();
                 add(&mut together, list(container));
-                raise(&mut greatest, &together);
+                max_in_place(&mut peak, &together);
             }
         }
-        raise(&mut sum, &greatest);
+        max_in_place(&mut sum, &peak);
         sum
     }
 }
 
 impl Container {
-    /// The container with the limits of its pod as a whole where it has none of its own.
+    /// Returns the container with its missing limits set to the pod-level limits.
     ///
-    /// Simplified: each container may use all of it, where upstream they share it.
+    /// Simplified: each container can use the full limit, whereas upstream they share it.
     #[must_use]
     pub fn bounded_by(&self, spec: &PodSpec) -> Cow<'_, Container> {
-        let stated = spec.stated("limits");
-        if stated.is_empty() {
+        let pod_level = spec.pod_level_resources("limits");
+        if pod_level.is_empty() {
             return Cow::Borrowed(self);
         }
-        let mut own = self.clone();
-        for (name, limit) in stated {
-            own.resources.limits.entry(name).or_insert(limit);
+        let mut container = self.clone();
+        for (name, limit) in pod_level {
+            container.resources.limits.entry(name).or_insert(limit);
         }
-        Cow::Owned(own)
+        Cow::Owned(container)
     }
 }
 
@@ -170,7 +175,7 @@ mod tests {
     use serde_json::json;
 
     #[test]
-    fn what_the_pod_states_counts_instead() {
+    fn pod_level_resources_override_container_totals() {
         let spec = json!({"spec": {
             "resources": {"requests": {"cpu": "1"}, "limits": {"memory": "1Gi"}},
             "containers": [{"name": "a", "image": "x:1", "resources": {"requests": {"cpu": "200m"}}}],
@@ -184,10 +189,10 @@ mod tests {
     }
 
     #[test]
-    fn a_class_follows_from_what_the_pod_states() {
+    fn qos_class_uses_pod_level_resources() {
         let class = |resources: serde_json::Value| {
-            let own = json!({"limits": {"cpu": "1", "memory": "1Gi"}});
-            let container = json!({"name": "a", "image": "x:1", "resources": own});
+            let container_resources = json!({"limits": {"cpu": "1", "memory": "1Gi"}});
+            let container = json!({"name": "a", "image": "x:1", "resources": container_resources});
             let spec = json!({"spec": {"resources": resources, "containers": [container]}});
             let pod = Object::from_json(Kind::Pod, spec).expect("a pod");
             pod.pod_spec().expect("a spec").qos_class()
@@ -200,9 +205,9 @@ mod tests {
     }
 
     #[test]
-    fn what_containers_ask_for_is_the_request_of_a_pod_with_limits() {
-        let class = |own: serde_json::Value| {
-            let container = json!({"name": "a", "image": "x:1", "resources": own});
+    fn pod_level_requests_default_to_container_requests() {
+        let class = |container_resources: serde_json::Value| {
+            let container = json!({"name": "a", "image": "x:1", "resources": container_resources});
             let limits = json!({"limits": {"cpu": "1", "memory": "1Gi"}});
             let spec = json!({"spec": {"resources": limits, "containers": [container]}});
             let pod = Object::from_json(Kind::Pod, spec).expect("a pod");
@@ -214,7 +219,7 @@ mod tests {
     }
 
     #[test]
-    fn sidecars_add_up_and_of_the_others_the_greatest_counts() {
+    fn sidecars_are_summed_and_init_containers_use_the_maximum() {
         let container = |name: &str, cpu: &str| {
             let resources = json!({"requests": {"cpu": cpu}});
             json!({"name": name, "image": "x:1", "resources": resources})

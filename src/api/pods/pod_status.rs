@@ -7,11 +7,11 @@ use crate::kernel::Few;
 use crate::api::conditions::Conditions;
 use crate::api::meta::{Str, Time};
 use crate::api::pod::{Pod, ResourceRequirements, RestartPolicy};
-use crate::api::pod_resize::Rare;
+use crate::api::pod_resize::OptionalBox;
 use crate::api::quantity::ResourceList;
 use crate::api::well_known_constants;
 
-/// Where a pod stands in its life.
+/// The lifecycle phase of a pod.
 #[derive(
     Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize,
 )]
@@ -19,29 +19,29 @@ pub enum PodPhase {
     /// Accepted, but not all containers have run yet.
     #[default]
     Pending,
-    /// Bound, and at least one container runs or is being started again.
+    /// Bound to a node, with at least one container running or restarting.
     Running,
-    /// All containers ended well and stay ended.
+    /// All containers have exited successfully and will not restart.
     Succeeded,
-    /// All containers ended, at least one badly.
+    /// All containers have terminated, and at least one has failed.
     Failed,
-    /// Nobody can tell.
+    /// The state of the pod could not be determined.
     Unknown,
 }
 
-/// What the kubelet (and a few others) report of a pod.
+/// The observed state of a pod, reported mainly by the kubelet.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
 pub struct PodStatus {
-    /// Where it stands.
+    /// The lifecycle phase.
     pub phase: PodPhase,
-    /// PodScheduled, Initialized, ContainersReady, Ready, …
+    /// Conditions such as `PodScheduled`, `Initialized`, `ContainersReady` and `Ready`.
     #[serde(skip_serializing_if = "Conditions::is_empty")]
     pub conditions: Conditions,
-    /// A word for programs, such as `Evicted`.
+    /// A machine-readable reason, such as `Evicted`.
     #[serde(skip_serializing_if = "Str::is_empty")]
     pub reason: Str,
-    /// A sentence for people.
+    /// A human-readable message.
     #[serde(skip_serializing_if = "Str::is_empty")]
     pub message: Str,
     /// A node that preemption is making room on.
@@ -53,78 +53,78 @@ pub struct PodStatus {
     /// The pod's address.
     #[serde(rename = "podIP", skip_serializing_if = "Str::is_empty")]
     pub pod_ip: Str,
-    /// When the kubelet first saw it.
+    /// The time when the kubelet first observed the pod.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub start_time: Option<Time>,
     /// The quality-of-service class.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub qos_class: Option<QosClass>,
-    /// Init containers.
+    /// The statuses of the init containers.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub init_container_statuses: Few<ContainerStatus>,
-    /// Containers.
+    /// The statuses of the application containers.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub container_statuses: Few<ContainerStatus>,
 }
 
-/// Who is killed first when memory runs out.
+/// The quality-of-service class, which determines the kill order when memory runs out.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub enum QosClass {
     /// Requests equal limits, for every container, for CPU and memory.
     Guaranteed,
-    /// Something is asked for or limited.
+    /// At least one CPU or memory request or limit is set.
     Burstable,
-    /// Nothing is.
+    /// No CPU or memory requests or limits are set.
     BestEffort,
 }
 
-/// What is known of one container.
+/// The observed state of a container.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
 pub struct ContainerStatus {
     /// The container's name.
     pub name: Str,
-    /// Now.
+    /// The current state.
     pub state: ContainerState,
-    /// How the run before this one ended.
+    /// The termination state of the previous run.
     pub last_state: ContainerState,
-    /// Whether it takes requests.
+    /// Whether the container is ready.
     pub ready: bool,
     /// Whether its startup probe (if any) has succeeded.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub started: Option<bool>,
-    /// How often it was started again.
+    /// The number of restarts.
     pub restart_count: i32,
-    /// What runs.
+    /// The container image.
     pub image: Str,
-    /// The runtime's name for this run.
+    /// The runtime's ID of the current container.
     #[serde(rename = "containerID", skip_serializing_if = "Str::is_empty")]
     pub container_id: Str,
-    /// What its node has set aside for it.
-    #[serde(skip_serializing_if = "Rare::is_none")]
-    pub allocated_resources: Rare<ResourceList>,
-    /// What it runs with.
-    #[serde(skip_serializing_if = "Rare::is_none")]
-    pub resources: Rare<ResourceRequirements>,
+    /// The resources that the node has allocated to the container.
+    #[serde(skip_serializing_if = "OptionalBox::is_none")]
+    pub allocated_resources: OptionalBox<ResourceList>,
+    /// The requests and limits currently in effect.
+    #[serde(skip_serializing_if = "OptionalBox::is_none")]
+    pub resources: OptionalBox<ResourceRequirements>,
 }
 
-/// One of three states; all unset means waiting for no stated reason.
+/// The state of a container. If no field is set, it is waiting.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
 pub struct ContainerState {
-    /// Not yet running.
+    /// Set if the container is not running yet.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub waiting: Option<ContainerStateWaiting>,
-    /// Running.
+    /// Set if the container is running.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub running: Option<ContainerStateRunning>,
-    /// Ended.
+    /// Set if the container has terminated.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub terminated: Option<Box<ContainerStateTerminated>>,
 }
 
 impl ContainerState {
-    /// Whether nothing is known.
+    /// Whether no state is set.
     #[must_use]
     pub const fn is_unset(&self) -> bool {
         self.waiting.is_none() && self.running.is_none() && self.terminated.is_none()
@@ -137,7 +137,7 @@ impl ContainerState {
 pub struct ContainerStateWaiting {
     /// `ContainerCreating`, `CrashLoopBackOff`, `ImagePullBackOff`, …
     pub reason: Str,
-    /// A sentence for people.
+    /// A human-readable message.
     #[serde(skip_serializing_if = "Str::is_empty")]
     pub message: Str,
 }
@@ -146,51 +146,52 @@ pub struct ContainerStateWaiting {
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
 pub struct ContainerStateRunning {
-    /// Since when.
+    /// The time when the container started.
     pub started_at: Time,
 }
 
-/// An ended container.
+/// A terminated container.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
 pub struct ContainerStateTerminated {
-    /// 0 is good; 137 is SIGKILL, 143 SIGTERM.
+    /// The exit code: 0 for success, 137 for SIGKILL, 143 for SIGTERM.
     pub exit_code: i32,
     /// `Completed`, `Error`, `OOMKilled`, `ContainerStatusUnknown`.
     pub reason: Str,
-    /// The last words of its program.
+    /// The termination message.
     #[serde(skip_serializing_if = "Str::is_empty")]
     pub message: Str,
-    /// Since when it ran.
+    /// The time when the container started.
     pub started_at: Time,
-    /// When it ended.
+    /// The time when the container terminated.
     pub finished_at: Time,
 }
 
 impl Pod {
-    /// Whether the pod has ended for good.
+    /// Whether the pod has succeeded or failed.
     #[must_use]
     pub const fn is_terminal(&self) -> bool {
         matches!(self.status.phase, PodPhase::Succeeded | PodPhase::Failed)
     }
 
-    /// Whether the Ready condition holds.
+    /// Whether the `Ready` condition is true.
     #[inline]
     #[must_use]
     pub fn is_ready(&self) -> bool {
         self.status.conditions.is_true(well_known_constants::READY.as_str())
     }
 
-    /// Whether nothing is wanting: the pod is ready, or has done its work. Where nothing starts
-    /// again what has ended well, that counts as done.
+    /// Whether the pod is ready or has succeeded. Unless the restart policy is `Always`, containers that
+    /// exited successfully count as healthy.
     #[must_use]
     pub fn is_well(&self) -> bool {
         let PodStatus { phase, container_statuses, .. } = &self.status;
-        let well = |own: &ContainerStatus| {
-            own.ready || own.state.terminated.as_ref().is_some_and(|end| end.exit_code == 0)
+        let healthy = |status: &ContainerStatus| {
+            status.ready || status.state.terminated.as_ref().is_some_and(|end| end.exit_code == 0)
         };
-        let ends = self.spec.restart_policy != RestartPolicy::Always;
-        let at_work = *phase == PodPhase::Running && ends && container_statuses.iter().all(well);
-        self.is_ready() || *phase == PodPhase::Succeeded || at_work
+        let can_finish = self.spec.restart_policy != RestartPolicy::Always;
+        let progressing =
+            *phase == PodPhase::Running && can_finish && container_statuses.iter().all(healthy);
+        self.is_ready() || *phase == PodPhase::Succeeded || progressing
     }
 }

@@ -1,8 +1,7 @@
 //! A pod's volumes and their mounts.
 //!
-//! Only the kubelet and admission look at these. Whatever is shared by all pods of a template is
-//! shared in memory, since it hangs below the containers and volumes of a
-//! [`PodSpec`].
+//! Only the kubelet and admission use these types. As part of a [`PodSpec`], they are shared in memory by all
+//! pods of a template.
 
 use std::sync::Arc;
 
@@ -11,32 +10,32 @@ use serde::{Deserialize, Serialize};
 use crate::api::meta::Str;
 use crate::api::persistent_volume_claim::PersistentVolumeClaim;
 use crate::api::pod::{Pod, PodSpec};
-use crate::api::pod_resize::Rare;
+use crate::api::pod_resize::OptionalBox;
 
-/// Where a container sees a volume.
+/// A mount of a volume in a container.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
 pub struct VolumeMount {
-    /// The pod's volume.
+    /// The name of the volume.
     pub name: Str,
-    /// Whether the container may only read it.
+    /// Whether the mount is read-only.
     #[serde(skip_serializing_if = "is_false")]
     pub read_only: bool,
     /// The path in the container.
     pub mount_path: Str,
-    /// The part of the volume that is meant; empty means all of it.
+    /// The path within the volume to mount. Empty means its root.
     #[serde(skip_serializing_if = "Str::is_empty")]
     pub sub_path: Str,
 }
 
 /// A volume of a pod.
 ///
-/// Only the sources that can keep a pod from starting in Prova are here, and the plainest one;
-/// whatever is not listed is mounted without further ado.
+/// Only `emptyDir` and the sources that can block a pod's start in Prova are modeled. Other sources always
+/// mount successfully.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
 pub struct Volume {
-    /// Unique in the pod.
+    /// The volume name, unique within the pod.
     pub name: Str,
     /// An empty directory that lives as long as the pod.
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -47,49 +46,49 @@ pub struct Volume {
     /// Keys of a ConfigMap as files.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub config_map: Option<Arc<ConfigMapVolumeSource>>,
-    /// Several of those in one directory.
+    /// Several sources projected into one directory.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub projected: Option<Arc<ProjectedVolumeSource>>,
-    /// What a claim was given.
+    /// The volume bound to a PersistentVolumeClaim.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub persistent_volume_claim: Option<Arc<PersistentVolumeClaimVolumeSource>>,
-    /// What a claim was given that is made for this pod alone.
-    #[serde(skip_serializing_if = "Rare::is_none")]
-    pub ephemeral: Rare<EphemeralVolumeSource>,
+    /// A volume whose claim is created for this pod.
+    #[serde(skip_serializing_if = "OptionalBox::is_none")]
+    pub ephemeral: OptionalBox<EphemeralVolumeSource>,
 }
 
-/// A claim that comes and goes with its pod.
+/// A claim that is created and deleted with its pod.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
 pub struct EphemeralVolumeSource {
-    /// Labels, annotations and spec of the claim, as they were written.
+    /// The claim's metadata and spec as raw JSON.
     pub volume_claim_template: serde_json::Value,
 }
 
 impl Volume {
-    /// The claim behind it, in the pod called `pod`.
+    /// Returns the name of the claim that backs this volume in the pod named `pod`.
     ///
     /// Source: kubernetes/component-helpers:storage/ephemeral/ephemeral.go `VolumeClaimName`.
     #[must_use]
     pub fn claim_of(&self, pod: &str) -> Option<Str> {
-        let named = self.persistent_volume_claim.as_ref().map(|own| own.claim_name.clone());
+        let named = self.persistent_volume_claim.as_ref().map(|source| source.claim_name.clone());
         named.or_else(|| self.ephemeral.get().map(|_| arcstr::format!("{pod}-{}", self.name)))
     }
 }
 
 impl Pod {
-    /// The names of the claims that it mounts, those that are made for it among them.
+    /// Returns the names of the pod's claims, including those of ephemeral volumes.
     pub fn claim_names(&self) -> impl Iterator<Item = Str> {
-        self.spec.volumes.iter().filter_map(|own| own.claim_of(&self.metadata.name))
+        self.spec.volumes.iter().filter_map(|volume| volume.claim_of(&self.metadata.name))
     }
 
-    /// Whether a claim was made for this pod.
+    /// Whether this pod is the controlling owner of a claim.
     #[must_use]
     pub fn owns_claim(&self, claim: &PersistentVolumeClaim) -> bool {
         claim.metadata.controller().is_some_and(|owner| owner.uid == self.metadata.uid)
     }
 
-    /// What is said of a claim that has the name of one for this pod, and is not.
+    /// Returns the error message for an ephemeral volume's claim that this pod does not own.
     ///
     /// Source: the same file, `VolumeIsForPod`.
     #[must_use]
@@ -109,7 +108,7 @@ pub struct EmptyDirVolumeSource {
     /// `Memory` for a file system in memory; empty means the node's disk.
     #[serde(skip_serializing_if = "Str::is_empty")]
     pub medium: Str,
-    /// The most it may hold.
+    /// The maximum size of the volume.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub size_limit: Option<crate::api::Quantity>,
 }
@@ -118,16 +117,16 @@ pub struct EmptyDirVolumeSource {
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
 pub struct SecretVolumeSource {
-    /// The Secret.
+    /// The name of the Secret.
     #[serde(skip_serializing_if = "Str::is_empty")]
     pub secret_name: Str,
-    /// Which keys, and as which files; none means all, by their names.
+    /// Maps keys to files. If empty, each key becomes a file of the same name.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub items: Vec<KeyToPath>,
-    /// Rights of the files.
+    /// The default file permissions.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub default_mode: Option<i32>,
-    /// Whether the pod starts without it. Default: no.
+    /// Whether the Secret may be missing. Default: false.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub optional: Option<bool>,
 }
@@ -136,29 +135,29 @@ pub struct SecretVolumeSource {
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
 pub struct ConfigMapVolumeSource {
-    /// The ConfigMap.
+    /// The name of the ConfigMap.
     #[serde(skip_serializing_if = "Str::is_empty")]
     pub name: Str,
-    /// Which keys, and as which files; none means all, by their names.
+    /// Maps keys to files. If empty, each key becomes a file of the same name.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub items: Vec<KeyToPath>,
-    /// Rights of the files.
+    /// The default file permissions.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub default_mode: Option<i32>,
-    /// Whether the pod starts without it. Default: no.
+    /// Whether the ConfigMap may be missing. Default: false.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub optional: Option<bool>,
 }
 
-/// A key and the file it becomes.
+/// Maps a key to a file.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
 pub struct KeyToPath {
-    /// The key.
+    /// The key to project.
     pub key: Str,
-    /// The file.
+    /// The relative path of the file.
     pub path: Str,
-    /// Rights of the file.
+    /// The file permissions.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub mode: Option<i32>,
 }
@@ -167,14 +166,14 @@ pub struct KeyToPath {
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
 pub struct ProjectedVolumeSource {
-    /// The sources.
+    /// The sources to project.
     pub sources: Vec<VolumeProjection>,
-    /// Rights of the files.
+    /// The default file permissions.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub default_mode: Option<i32>,
 }
 
-/// One source of a projected volume; others than these cannot fail in Prova.
+/// One source of a projected volume. Source types that are not listed never fail in Prova.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
 pub struct VolumeProjection {
@@ -193,38 +192,38 @@ pub struct VolumeProjection {
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
 pub struct SourceProjection {
-    /// The object.
+    /// The name of the ConfigMap or Secret.
     #[serde(skip_serializing_if = "Str::is_empty")]
     pub name: Str,
-    /// Which keys, and as which files; none means all, by their names.
+    /// Maps keys to files. If empty, each key becomes a file of the same name.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub items: Vec<KeyToPath>,
-    /// Whether the pod starts without it. Default: no.
+    /// Whether the object may be missing. Default: false.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub optional: Option<bool>,
 }
 
-/// A token for whoever the pod calls.
+/// A ServiceAccount token in a projected volume.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
 pub struct ServiceAccountTokenProjection {
-    /// For whom the token is; empty means the API server.
+    /// The token's audience. Empty means the API server.
     #[serde(skip_serializing_if = "Str::is_empty")]
     pub audience: Str,
-    /// How long it lasts \[s\]. Default: 3600.
+    /// The token's lifetime in seconds. Default: 3600.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub expiration_seconds: Option<i64>,
-    /// The file.
+    /// The relative path of the token file.
     pub path: Str,
 }
 
-/// What a claim was given.
+/// A reference to a PersistentVolumeClaim.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
 pub struct PersistentVolumeClaimVolumeSource {
     /// The PersistentVolumeClaim in the pod's namespace.
     pub claim_name: Str,
-    /// Whether the pod may only read it.
+    /// Whether the volume is read-only.
     #[serde(skip_serializing_if = "is_false")]
     pub read_only: bool,
 }
@@ -235,11 +234,13 @@ fn is_false(value: &bool) -> bool {
 }
 
 impl PodSpec {
-    /// The volumes that some container mounts; the kubelet leaves the others alone.
+    /// Returns the volumes that a container mounts. The kubelet ignores the others.
     pub fn mounted_volumes(&self) -> impl Iterator<Item = &Volume> {
         let mounts = |volume: &&Volume| {
-            let all = self.init_containers.iter().chain(&*self.containers);
-            all.flat_map(|container| &container.volume_mounts).any(|own| own.name == volume.name)
+            let containers = self.init_containers.iter().chain(&*self.containers);
+            containers
+                .flat_map(|container| &container.volume_mounts)
+                .any(|mount| mount.name == volume.name)
         };
         self.volumes.iter().filter(mounts)
     }
@@ -252,8 +253,8 @@ mod tests {
     use serde_json::{Value, json};
 
     #[test]
-    fn a_pod_spec_comes_back_as_it_was_written() {
-        let written = json!({
+    fn env_and_volumes_round_trip_through_json() {
+        let manifest = json!({
             "containers": [{
                 "name": "web",
                 "image": "web:1",
@@ -281,9 +282,9 @@ mod tests {
             ],
             "serviceAccountName": "web",
         });
-        let spec: PodSpec = serde_json::from_value(written.clone()).expect("it is a pod spec");
+        let spec: PodSpec = serde_json::from_value(manifest.clone()).expect("it is a pod spec");
         let printed = serde_json::to_value(&spec).expect("it has a JSON form");
-        let same = |field: &str| assert_eq!(printed.get(field), written.get(field), "{field}");
+        let same = |field: &str| assert_eq!(printed.get(field), manifest.get(field), "{field}");
         ["containers", "volumes", "serviceAccountName"].into_iter().for_each(same);
         assert_eq!(printed.get("initContainers"), None::<&Value>);
     }
@@ -298,7 +299,7 @@ mod tests {
             volumes: [volume("a"), volume("b")].into(),
             ..PodSpec::default()
         };
-        let names: Vec<&str> = spec.mounted_volumes().map(|own| own.name.as_str()).collect();
+        let names: Vec<&str> = spec.mounted_volumes().map(|volume| volume.name.as_str()).collect();
         assert_eq!(names, ["a"]);
     }
 }

@@ -4,13 +4,13 @@ use serde_json::Value;
 
 use crate::api::{Kind, Object, Pod};
 
-/// Fields that name a Secret, wherever they stand in a pod.
-const SECRETS: [&str; 5] =
+/// Fields that reference a Secret, at any depth of a pod.
+const SECRET_FIELDS: [&str; 5] =
     ["azureFile", "nodePublishSecretRef", "secret", "secretKeyRef", "secretRef"];
 /// Fields that name a ConfigMap.
-const CONFIG_MAPS: [&str; 3] = ["configMap", "configMapKeyRef", "configMapRef"];
-/// Volumes that only the API server can tell about, with what it is asked for.
-const VOLUMES: [(&str, &str); 7] = [
+const CONFIG_MAP_FIELDS: [&str; 3] = ["configMap", "configMapKeyRef", "configMapRef"];
+/// Volume sources that need the API server, and the resources that they reference.
+const API_BACKED_VOLUMES: [(&str, &str); 7] = [
     ("/csi", "csidrivers (via CSI volumes)"),
     ("/glusterfs", "endpoints (via glusterFS volumes)"),
     ("/persistentVolumeClaim", "persistentvolumeclaims"),
@@ -21,8 +21,8 @@ const VOLUMES: [(&str, &str); 7] = [
 ];
 
 impl Pod {
-    /// The objects of the API server that it cannot start without, as the kubelet calls them:
-    /// `secrets`. None for a pod that needs nobody but its machine.
+    /// Returns the first API resource that the pod depends on, named as in the kubelet's error, such as
+    /// `secrets`.
     ///
     /// Source: kubernetes/kubernetes:pkg/api/pod/util.go `HasAPIObjectReference`.
     #[must_use]
@@ -30,30 +30,36 @@ impl Pod {
         let json = Object::from(self.clone()).to_json();
         let spec = json.get("spec")?;
         let text = |field: &str| spec.get(field).and_then(Value::as_str).unwrap_or_default();
-        let items = |of: &Value, field: &str| -> Vec<Value> {
-            of.get(field).and_then(Value::as_array).cloned().unwrap_or_default()
+        let items = |parent: &Value, field: &str| -> Vec<Value> {
+            parent.get(field).and_then(Value::as_array).cloned().unwrap_or_default()
         };
         let volumes = items(spec, "volumes");
-        let projected = volumes.iter().flat_map(|own| items(&own["projected"], "sources"));
+        let projected = volumes.iter().flat_map(|volume| items(&volume["projected"], "sources"));
         let sources: Vec<Value> = volumes.iter().cloned().chain(projected).collect();
-        let asked = || {
-            let asks = |pointer: &str| sources.iter().any(|own| own.pointer(pointer).is_some());
-            VOLUMES.iter().find(|(pointer, _)| asks(pointer)).map(|(_, what)| *what)
+        let from_volumes = || {
+            let uses =
+                |pointer: &str| sources.iter().any(|source| source.pointer(pointer).is_some());
+            API_BACKED_VOLUMES
+                .iter()
+                .find(|(pointer, _)| uses(pointer))
+                .map(|(_, resource)| *resource)
         };
         if !text("serviceAccountName").is_empty() || !text("serviceAccount").is_empty() {
             Some("serviceaccounts")
-        } else if names(spec, &SECRETS, None) || !items(spec, "imagePullSecrets").is_empty() {
+        } else if has_reference(spec, &SECRET_FIELDS, None)
+            || !items(spec, "imagePullSecrets").is_empty()
+        {
             Some("secrets")
-        } else if names(spec, &CONFIG_MAPS, None) {
+        } else if has_reference(spec, &CONFIG_MAP_FIELDS, None) {
             Some("configmaps")
         } else if !items(spec, "resourceClaims").is_empty() {
             Some("resourceclaims")
         } else {
-            asked()
+            from_volumes()
         }
     }
 
-    /// Whether it uses an object of its namespace.
+    /// Whether the pod references the given object in its namespace.
     ///
     /// Source: kubernetes/kubernetes:plugin/pkg/auth/authorizer/node/graph.go `AddPod`.
     #[must_use]
@@ -61,34 +67,35 @@ impl Pod {
         let json = Object::from(self.clone()).to_json();
         let lists = |pointer: &str, field: &str| {
             let list = json.pointer(pointer).and_then(Value::as_array);
-            list.is_some_and(|list| list.iter().any(|own| own[field] == name))
+            list.is_some_and(|list| list.iter().any(|entry| entry[field] == name))
         };
         if kind == Kind::Secret {
-            names(&json["spec"], &SECRETS, Some(name)) || lists("/spec/imagePullSecrets", "name")
+            has_reference(&json["spec"], &SECRET_FIELDS, Some(name))
+                || lists("/spec/imagePullSecrets", "name")
         } else if kind == Kind::ConfigMap {
-            names(&json["spec"], &CONFIG_MAPS, Some(name))
+            has_reference(&json["spec"], &CONFIG_MAP_FIELDS, Some(name))
         } else if kind == Kind::ResourceClaim {
-            let places = ["/spec/resourceClaims", "/status/resourceClaimStatuses"];
-            places.into_iter().any(|place| lists(place, "resourceClaimName"))
+            let paths = ["/spec/resourceClaims", "/status/resourceClaimStatuses"];
+            paths.into_iter().any(|path| lists(path, "resourceClaimName"))
         } else if kind == Kind::PersistentVolumeClaim {
-            self.claim_names().any(|own| own == name)
+            self.claim_names().any(|claim| claim == name)
         } else {
             kind == Kind::ServiceAccount && self.spec.service_account_name == name
         }
     }
 }
 
-/// Whether one of these fields stands anywhere below, with this name in it or with any.
-fn names(value: &Value, fields: &[&str], wanted: Option<&str>) -> bool {
-    let is_named = |own: &Value| {
-        let text = |field: &str| own.get(field).and_then(Value::as_str);
-        let is_it = |name: &str| wanted.map_or(!name.is_empty(), |wanted| wanted == name);
-        ["name", "secretName"].into_iter().filter_map(text).any(is_it)
+/// Whether any of `fields` occurs at any depth and names `target`, or any object if that is `None`.
+fn has_reference(value: &Value, fields: &[&str], target: Option<&str>) -> bool {
+    let is_named = |child: &Value| {
+        let text = |field: &str| child.get(field).and_then(Value::as_str);
+        let matches = |name: &str| target.map_or(!name.is_empty(), |target| target == name);
+        ["name", "secretName"].into_iter().filter_map(text).any(matches)
     };
-    let below = |own: &Value| names(own, fields, wanted);
+    let recurse = |child: &Value| has_reference(child, fields, target);
     let mut entries = value.as_object().into_iter().flatten();
-    entries.any(|(key, own)| fields.contains(&key.as_str()) && is_named(own) || below(own))
-        || value.as_array().into_iter().flatten().any(below)
+    entries.any(|(key, child)| fields.contains(&key.as_str()) && is_named(child) || recurse(child))
+        || value.as_array().into_iter().flatten().any(recurse)
 }
 
 #[cfg(test)]
@@ -98,8 +105,8 @@ mod tests {
     use crate::api::{Kind, Object};
 
     #[test]
-    fn a_pod_that_needs_the_api_server_is_known() {
-        let asks = |field: &str, value: Value| {
+    fn detects_references_to_api_objects() {
+        let reference = |field: &str, value: Value| {
             let mut spec = json!({"containers": [{"name": "c", "image": "x"}]});
             if field == "container" {
                 spec["containers"][0]["env"] = json!([{"name": "A", "valueFrom": value}]);
@@ -116,7 +123,7 @@ mod tests {
         };
         let key = json!({"name": "a", "key": "b"});
         let projected = |source: Value| json!({"name": "v", "projected": {"sources": [source]}});
-        for (field, value, wanted) in [
+        for (field, value, expected) in [
             ("hostNetwork", json!(true), None),
             ("serviceAccountName", json!("default"), Some("serviceaccounts")),
             ("imagePullSecrets", json!([{"name": "a"}]), Some("secrets")),
@@ -139,7 +146,7 @@ mod tests {
                 Some("serviceaccounts (via projected volumes)"),
             ),
         ] {
-            assert_eq!(asks(field, value.clone()), wanted, "{field}: {value}");
+            assert_eq!(reference(field, value.clone()), expected, "{field}: {value}");
         }
     }
 }

@@ -2,60 +2,60 @@
 
 use serde::{Deserialize, Serialize};
 
-use crate::api::labels::{LabelSelector, Requirement};
+use crate::api::labels::{LabelRequirement, LabelSelector};
 use crate::api::meta::Str;
 use crate::api::node::TaintEffect;
 use crate::api::pod_affinity::PodAffinity;
 
-/// A taint that the pod puts up with.
+/// Allows a pod to run on nodes with a matching taint.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
 pub struct Toleration {
-    /// Which taint; empty with `Exists` means every one.
+    /// The taint key. With `Exists`, an empty key matches all taints.
     #[serde(skip_serializing_if = "Str::is_empty")]
     pub key: Str,
     /// `Equal` (default), `Exists`, and behind a feature gate `Gt` and `Lt`.
     #[serde(skip_serializing_if = "Str::is_empty")]
     pub operator: Str,
-    /// The value to equal.
+    /// The taint value to match.
     #[serde(skip_serializing_if = "Str::is_empty")]
     pub value: Str,
-    /// Which effect; unset means every one.
+    /// The taint effect. Unset matches all effects.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub effect: Option<TaintEffect>,
-    /// How long a NoExecute taint is put up with \[s\]; unset means for ever, 0 and less not at all.
+    /// Seconds for which a `NoExecute` taint is tolerated. Unset means forever; 0 or less evicts immediately.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub toleration_seconds: Option<i64>,
 }
 
-/// One reason not to schedule a pod yet.
+/// A gate that blocks the scheduling of a pod.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
 pub struct PodSchedulingGate {
-    /// Whose it is.
+    /// The name of the gate.
     pub name: Str,
 }
 
-/// Rules about nodes and neighbours.
+/// The affinity rules of a pod.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
 pub struct Affinity {
-    /// Which nodes.
+    /// Constrains the nodes that the pod can run on.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub node_affinity: Option<NodeAffinity>,
-    /// Next to which pods.
+    /// The pods to co-locate with.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub pod_affinity: Option<PodAffinity>,
-    /// Away from which pods.
+    /// The pods to avoid.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub pod_anti_affinity: Option<PodAffinity>,
 }
 
-/// Which nodes a pod must and would like to run on.
+/// The required and preferred node affinity of a pod.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
 pub struct NodeAffinity {
-    /// Must hold when the pod is placed.
+    /// The selector that a node must match when the pod is scheduled.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub required_during_scheduling_ignored_during_execution: Option<NodeSelector>,
     /// Adds to a node's score.
@@ -63,11 +63,11 @@ pub struct NodeAffinity {
     pub preferred_during_scheduling_ignored_during_execution: Vec<PreferredSchedulingTerm>,
 }
 
-/// Terms of which one must hold.
+/// Selects nodes that match any of its terms.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
 pub struct NodeSelector {
-    /// The terms.
+    /// The terms, which are ORed.
     pub node_selector_terms: Vec<NodeSelectorTerm>,
 }
 
@@ -75,38 +75,38 @@ pub struct NodeSelector {
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
 pub struct NodeSelectorTerm {
-    /// On the node's labels.
+    /// Requirements on the node's labels.
     #[serde(skip_serializing_if = "Vec::is_empty")]
-    pub match_expressions: Vec<Requirement>,
-    /// On the node's fields (`metadata.name`).
+    pub match_expressions: Vec<LabelRequirement>,
+    /// Requirements on the node's fields (`metadata.name`).
     #[serde(skip_serializing_if = "Vec::is_empty")]
-    pub match_fields: Vec<Requirement>,
+    pub match_fields: Vec<LabelRequirement>,
 }
 
-/// A term and what it is worth.
+/// A node selector term with a weight.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
 pub struct PreferredSchedulingTerm {
-    /// 1 ..= 100.
+    /// The weight, from 1 to 100.
     pub weight: i32,
-    /// The term.
+    /// The term that a node must match to get the weight.
     pub preference: NodeSelectorTerm,
 }
 
-/// How evenly matching pods must lie over the values of a node label.
+/// Spreads matching pods across the domains of a topology.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
 pub struct TopologySpreadConstraint {
-    /// Greatest difference between a value's count and the least count.
+    /// The maximum difference between a domain's pod count and the global minimum.
     pub max_skew: i32,
-    /// The node label.
+    /// The node label that defines the domains.
     pub topology_key: Str,
     /// `DoNotSchedule` or `ScheduleAnyway`.
     pub when_unsatisfiable: Str,
-    /// Which pods count; missing means none.
+    /// Selects the pods to count. If unset, no pod matches.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub label_selector: Option<LabelSelector>,
-    /// With fewer values than this, the least count is taken as 0.
+    /// With fewer domains than this, the global minimum is treated as 0.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub min_domains: Option<i32>,
     /// Whether nodes outside the pod's node affinity count: `Honor` (default) or `Ignore`.

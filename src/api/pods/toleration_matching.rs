@@ -1,9 +1,12 @@
 //! Matches a pod's tolerations against taints.
 //!
-//! The scheduler, the taint eviction controller and the kubelet all ask this; they ask it here.
+//! Used by the scheduler, the taint eviction controller and the kubelet.
 
 use crate::api::node::{Taint, TaintEffect};
 use crate::api::pod::Toleration;
+
+#[doc(hidden)]
+pub use crate::aliases::pods_toleration_matching::*;
 
 impl Toleration {
     /// Whether this toleration covers `taint`.
@@ -35,59 +38,60 @@ impl Toleration {
 }
 
 impl Toleration {
-    /// Whether it puts up with all that `other` does, and as long.
+    /// Whether this tolerates every taint that `other` does, for at least as long.
     ///
     /// Source: kubernetes/kubernetes:pkg/util/tolerations/tolerations.go `isSuperset`.
-    fn includes(&self, other: &Toleration) -> bool {
-        let takes_any = self.operator == "Exists";
-        let is_equal = |own: &Toleration| matches!(own.operator.as_str(), "" | "Equal");
-        let lasts = self.effect != Some(TaintEffect::NoExecute)
+    fn is_superset_of(&self, other: &Toleration) -> bool {
+        let is_exists = self.operator == "Exists";
+        let is_equal =
+            |toleration: &Toleration| matches!(toleration.operator.as_str(), "" | "Equal");
+        let lasts_as_long = self.effect != Some(TaintEffect::NoExecute)
             || self
                 .toleration_seconds
-                .is_none_or(|own| other.toleration_seconds.is_some_and(|it| it <= own));
+                .is_none_or(|limit| other.toleration_seconds.is_some_and(|secs| secs <= limit));
         self == other
-            || (self.key == other.key || self.key.is_empty() && takes_any)
-                && self.effect.is_none_or(|own| other.effect == Some(own))
-                && (takes_any || is_equal(self) && is_equal(other) && self.value == other.value)
-                && lasts
+            || (self.key == other.key || self.key.is_empty() && is_exists)
+                && self.effect.is_none_or(|effect| other.effect == Some(effect))
+                && (is_exists || is_equal(self) && is_equal(other) && self.value == other.value)
+                && lasts_as_long
     }
 }
 
-/// Both lists as one, without those that another one includes.
+/// Merges two lists, dropping tolerations that another one covers.
 ///
 /// Source: kubernetes/kubernetes:pkg/util/tolerations/tolerations.go `MergeTolerations`.
 #[must_use]
-pub fn merged(first: &[Toleration], second: &[Toleration]) -> Vec<Toleration> {
-    let mut kept: Vec<Toleration> = Vec::new();
+pub fn merge_tolerations(first: &[Toleration], second: &[Toleration]) -> Vec<Toleration> {
+    let mut result: Vec<Toleration> = Vec::new();
     for next in first.iter().chain(second) {
-        if !kept.iter().any(|own| own.includes(next)) {
-            kept.retain(|own| !next.includes(own));
-            kept.push(next.clone());
+        if !result.iter().any(|existing| existing.is_superset_of(next)) {
+            result.retain(|existing| !next.is_superset_of(existing));
+            result.push(next.clone());
         }
     }
-    kept
+    result
 }
 
 /// Whether one of `tolerations` covers `taint`.
 #[must_use]
-pub fn tolerated(taint: &Taint, tolerations: &[Toleration], comparison: bool) -> bool {
+pub fn is_tolerated(taint: &Taint, tolerations: &[Toleration], comparison: bool) -> bool {
     tolerations.iter().any(|toleration| toleration.tolerates(taint, comparison))
 }
 
-/// The first taint among those that `considered` admits which no toleration covers.
+/// Returns the first taint that passes `filter` and is not tolerated.
 ///
 /// Source: k8s.io/component-helpers `FindMatchingUntoleratedTaint`.
 pub fn find_untolerated<'t>(
     taints: &'t [Taint],
     tolerations: &[Toleration],
     comparison: bool,
-    considered: impl Fn(&Taint) -> bool,
+    filter: impl Fn(&Taint) -> bool,
 ) -> Option<&'t Taint> {
-    taints.iter().find(|taint| considered(taint) && !tolerated(taint, tolerations, comparison))
+    taints.iter().find(|taint| filter(taint) && !is_tolerated(taint, tolerations, comparison))
 }
 
 impl TaintEffect {
-    /// Whether it keeps a new pod off the node.
+    /// Whether the effect prevents scheduling on the node.
     #[must_use]
     pub const fn forbids_placing(self) -> bool {
         matches!(self, TaintEffect::NoSchedule | TaintEffect::NoExecute)
@@ -103,22 +107,22 @@ mod tests {
     }
 
     #[test]
-    fn a_toleration_covers_by_key_operator_value_and_effect() {
+    fn toleration_matches_key_operator_value_and_effect() {
         let everything = Toleration { operator: "Exists".into(), ..Toleration::default() };
         assert!(everything.tolerates(&taint("a", "b", TaintEffect::NoExecute), false));
-        let one = Toleration {
+        let exact = Toleration {
             key: "a".into(),
             value: "b".into(),
             effect: Some(TaintEffect::NoSchedule),
             ..Toleration::default()
         };
-        assert!(one.tolerates(&taint("a", "b", TaintEffect::NoSchedule), false));
-        assert!(!one.tolerates(&taint("a", "b", TaintEffect::NoExecute), false));
-        assert!(!one.tolerates(&taint("a", "c", TaintEffect::NoSchedule), false));
+        assert!(exact.tolerates(&taint("a", "b", TaintEffect::NoSchedule), false));
+        assert!(!exact.tolerates(&taint("a", "b", TaintEffect::NoExecute), false));
+        assert!(!exact.tolerates(&taint("a", "c", TaintEffect::NoSchedule), false));
     }
 
     #[test]
-    fn numbers_are_compared_only_behind_the_gate() {
+    fn numeric_operators_require_the_feature_gate() {
         let above = Toleration {
             key: "level".into(),
             operator: "Gt".into(),

@@ -2,29 +2,30 @@
 
 use serde::Deserialize;
 
-use super::authorizer::Policy;
+use super::authorizer::RbacPolicy;
 use super::bootstrap_policy;
 use crate::api::{ObjectKey, Str};
 
-/// Who wants to do something.
+/// The user who makes a request.
 #[derive(Clone, Copy, Debug)]
-pub struct Caller<'a> {
-    /// The user name; that of a service account is `system:serviceaccount:NAMESPACE:NAME`.
+pub struct RbacUser<'a> {
+    /// The user name. For a service account, `system:serviceaccount:NAMESPACE:NAME`.
     pub name: &'a str,
-    /// The groups.
+    /// The user's groups.
     pub groups: &'a [Str],
 }
 
-/// Whom a binding means.
+/// A user, group or service account that a binding applies to.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Deserialize)]
 #[serde(default)]
-pub(super) struct Subject {
+#[serde(rename = "Subject")]
+pub(super) struct RbacSubject {
     kind: Str,
     name: Str,
     namespace: Str,
 }
 
-/// The role that a binding gives.
+/// The role that a binding grants.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Deserialize)]
 #[serde(default)]
 pub(super) struct RoleRef {
@@ -32,41 +33,40 @@ pub(super) struct RoleRef {
     pub(super) name: Str,
 }
 
-/// A RoleBinding or a ClusterRoleBinding: these people have that role.
+/// A RoleBinding or ClusterRoleBinding, which grants a role to subjects.
 #[derive(Clone, Debug)]
-pub struct Binding {
+pub struct RoleBinding {
     pub(super) name: Str,
-    /// Where it holds; empty means everywhere.
+    /// Empty for a ClusterRoleBinding.
     pub(super) namespace: Str,
     pub(super) role: RoleRef,
-    pub(super) subjects: Vec<Subject>,
+    pub(super) subjects: Vec<RbacSubject>,
 }
 
 impl RoleRef {
-    pub(super) fn is_of_cluster(&self) -> bool {
+    pub(super) fn is_cluster_role(&self) -> bool {
         self.kind == "ClusterRole"
     }
 
-    /// Where the role is that a binding in a namespace names so.
+    /// Returns the role's key, given the binding's namespace.
     pub(super) fn key(&self, namespace: &Str) -> ObjectKey {
-        let home = if self.is_of_cluster() { Str::default() } else { namespace.clone() };
-        ObjectKey::new(home, self.name.clone())
+        let scope = if self.is_cluster_role() { Str::default() } else { namespace.clone() };
+        ObjectKey::new(scope, self.name.clone())
     }
 }
 
-impl Subject {
-    /// `user/ayse`, `serviceaccount/shop/robot`.
-    pub(super) fn named(&self, binding: &Str) -> String {
+impl RbacSubject {
+    /// For example `user/ayse` or `serviceaccount/shop/robot`.
+    pub(super) fn display_name(&self, binding_ns: &Str) -> String {
         let kind = self.kind.to_ascii_lowercase();
         if self.kind != "ServiceAccount" {
             return format!("{kind}/{}", self.name);
         }
-        let namespace = if self.namespace.is_empty() { binding } else { &self.namespace };
+        let namespace = if self.namespace.is_empty() { binding_ns } else { &self.namespace };
         format!("{kind}/{namespace}/{}", self.name)
     }
 
-    /// Whether it is a component of the cluster: by its certificate, as a controller's account, or as that
-    /// of one of kubeadm's add-ons.
+    /// Whether this is a control plane user, or the service account of a controller or kubeadm add-on.
     pub(super) fn is_component(&self) -> bool {
         let is_account = self.kind == "ServiceAccount" && self.namespace == "kube-system";
         let is_add_on = ["coredns", "kube-proxy"].contains(&self.name.as_str());
@@ -75,47 +75,50 @@ impl Subject {
     }
 
     /// Source: kubernetes/kubernetes:pkg/registry/rbac/validation/rule.go `appliesToUser`.
-    pub(super) fn means(&self, caller: Caller<'_>, binding: &Str) -> bool {
+    pub(super) fn applies_to(&self, caller: RbacUser<'_>, binding_ns: &Str) -> bool {
         match self.kind.as_str() {
             "User" => self.name == caller.name,
             "Group" => caller.groups.contains(&self.name),
             "ServiceAccount" => {
-                let namespace = if self.namespace.is_empty() { binding } else { &self.namespace };
+                let namespace =
+                    if self.namespace.is_empty() { binding_ns } else { &self.namespace };
                 let account = caller.name.strip_prefix("system:serviceaccount:");
-                account.and_then(|it| it.split_once(':')) == Some((namespace, &self.name))
+                account.and_then(|rest| rest.split_once(':')) == Some((namespace, &self.name))
             }
             _ => false,
         }
     }
 }
 
-impl Binding {
-    /// Whether every cluster has it, and it means nobody else.
+impl RoleBinding {
+    /// Whether this is a default binding without additional subjects.
     #[must_use]
     pub fn is_usual(&self) -> bool {
         let key = ObjectKey::new(self.namespace.clone(), self.name.clone());
-        Policy::usual().binding(&key).is_some_and(|usual| {
-            usual.role == self.role && self.subjects.iter().all(|own| usual.subjects.contains(own))
+        RbacPolicy::usual().binding(&key).is_some_and(|default| {
+            default.role == self.role
+                && self.subjects.iter().all(|subject| default.subjects.contains(subject))
         })
     }
 
-    /// The binding and whom of its subjects a caller is, as the audit trail names them.
+    /// Describes the binding and the subject that matches the caller, as in the audit log.
     /// Source: kubernetes/component-helpers:auth/rbac/validation/rule.go `describeSubject`.
     #[must_use]
-    pub fn given_to(&self, caller: Caller<'_>) -> String {
-        let Some(subject) = self.subjects.iter().find(|own| own.means(caller, &self.namespace))
+    pub fn given_to(&self, caller: RbacUser<'_>) -> String {
+        let Some(subject) =
+            self.subjects.iter().find(|subject| subject.applies_to(caller, &self.namespace))
         else {
             return self.to_string();
         };
         let account = subject.kind == "ServiceAccount";
-        let home = if subject.namespace.is_empty() { &self.namespace } else { &subject.namespace };
-        let place = if account { format!("/{home}") } else { String::new() };
-        format!("{self} to {} \"{}{place}\"", subject.kind, subject.name)
+        let scope = if subject.namespace.is_empty() { &self.namespace } else { &subject.namespace };
+        let suffix = if account { format!("/{scope}") } else { String::new() };
+        format!("{self} to {} \"{}{suffix}\"", subject.kind, subject.name)
     }
 }
 
-impl std::fmt::Display for Binding {
-    /// `RoleBinding "read/shop" of ClusterRole "view"`, as the API server's audit log says it.
+impl std::fmt::Display for RoleBinding {
+    /// Formats the binding like the audit log: `RoleBinding "read/shop" of ClusterRole "view"`.
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         let RoleRef { kind, name } = &self.role;
         if self.namespace.is_empty() {

@@ -1,13 +1,12 @@
 //! The bootstrap policy: the default roles and bindings of every cluster, as objects.
 //!
-//! They stand in tables, one file for each sort: `user_facing_roles`, `component_roles`,
-//! `controller_roles`, `kubeadm_roles`. A line
-//! without a space before it names a role; a name with a slash stands in that namespace. Each line below it
-//! is a rule: verbs, groups of the API, resources, and names where it is for single objects, several joined
-//! by commas. `core` is the group without a name, `url` stands before paths that are no objects, `read` and
-//! `write` are the verbs of each sort, and `events` alone is the rule by which everybody writes Events.
-//! After a role's name, `joins=` says whose rules it adds to, `gathers` that it is made of those that join
-//! it. After a binding's name stand its role, where that is called otherwise, and whom it means.
+//! They are defined in text tables in `user_facing_roles`, `component_roles`, `controller_roles` and
+//! `kubeadm_roles`. An unindented line names a role, as `NAMESPACE/NAME` if it is namespaced. Each indented
+//! line is a rule with comma-separated verbs, API groups, resources and optional resource names. `core` is
+//! the core group, `url` introduces non-resource URLs, `read` and `write` are shorthands for verbs, and
+//! `events` alone is the standard rule for writing Events. After a role's name, `joins=` names the role that
+//! it aggregates to, and `gathers` marks an aggregated role. A binding's name is followed by `as=ROLE` if the
+//! role's name differs, and by its subjects.
 //!
 //! Source: kubernetes/kubernetes:plugin/pkg/auth/authorizer/rbac/bootstrappolicy/policy.go.
 
@@ -20,73 +19,84 @@ use std::sync::{Arc, OnceLock};
 
 use serde_json::{Map, Value, json};
 
-use crate::api::{Kind, Labels, Object, ObjectKey, ObjectMeta, Rest, Stored};
+use crate::api::{Kind, Labels, Object, ObjectKey, ObjectMeta, RawFields, Unstructured};
 use crate::kernel::OrderedSet;
 
 const READ: &str = "get,list,watch";
 const WRITE: &str = "create,delete,deletecollection,patch,update";
 const EVENTS: &str = "create,patch,update core,events.k8s.io events";
 
-/// The group of the API that roles, users and groups belong to.
+/// The RBAC API group.
 const GROUP: &str = "rbac.authorization.k8s.io";
 
-/// The annotation of what the API servers keep as it was.
+/// The annotation on objects that the API server reconciles.
 const AUTO_UPDATE: &str = "rbac.authorization.kubernetes.io/autoupdate";
 
-/// A label that lets a ClusterRole join another one begins so; the other one's name follows.
+/// The prefix of aggregation labels, followed by the target role's name.
 const AGGREGATE_TO: &str = "rbac.authorization.k8s.io/aggregate-to-";
 
-/// What each API server makes where it is missing: the shared objects, without identities yet.
+/// The default roles and bindings that each API server creates if they are missing. They have no UIDs yet.
 ///
-/// Simplified: upstream a server also gives those that are there what they lack, each time it starts. And
-/// older versions of Kubernetes get the roles of 1.37, too, which allow what is newer than they are.
+/// Simplified: upstream also adds missing rules to existing objects on every start. Older Kubernetes versions
+/// get the roles of 1.37 too.
 /// Source: kubernetes/kubernetes:pkg/registry/rbac/rest/storage_rbac.go `EnsureRBACPolicy`.
 #[must_use]
-pub fn usual() -> &'static [Object] {
+pub fn bootstrap_objects() -> &'static [Object] {
     static ALL: OnceLock<Vec<Object>> = OnceLock::new();
     ALL.get_or_init(|| {
-        let marks = Marks {
+        let builder = RbacObjectBuilder {
             labels: Labels::default().with("kubernetes.io/bootstrapping", "rbac-defaults"),
             annotations: Labels::default().with(AUTO_UPDATE, "true"),
         };
-        let controllers = entries(controller_roles::ROLES);
-        let mut roles = entries(user_facing_roles::ROLES);
-        gather(&mut roles);
-        roles.extend(entries(component_roles::ROLES));
-        let local = entries(component_roles::LOCAL_ROLES);
-        let mut all: Vec<Object> =
-            roles.iter().chain(&controllers).map(|own| marks.role(own)).collect();
-        let bindings =
-            [user_facing_roles::BINDINGS, component_roles::BINDINGS].into_iter().flat_map(entries);
-        all.extend(bindings.map(|own| marks.binding(&own)));
-        all.extend(controllers.iter().map(|own| marks.account_of(own)));
-        all.extend(local.iter().map(|own| marks.role(own)));
-        all.extend(entries(component_roles::LOCAL_BINDINGS).iter().map(|own| marks.binding(own)));
-        all
+        let controllers = parse_table(controller_roles::ROLES);
+        let mut roles = parse_table(user_facing_roles::ROLES);
+        aggregate_rules(&mut roles);
+        roles.extend(parse_table(component_roles::ROLES));
+        let local = parse_table(component_roles::NAMESPACED_ROLES);
+        let mut objects: Vec<Object> =
+            roles.iter().chain(&controllers).map(|entry| builder.role(entry)).collect();
+        let bindings = [user_facing_roles::BINDINGS, component_roles::BINDINGS]
+            .into_iter()
+            .flat_map(parse_table);
+        objects.extend(bindings.map(|entry| builder.binding(&entry)));
+        objects.extend(controllers.iter().map(|entry| builder.controller_binding(entry)));
+        objects.extend(local.iter().map(|entry| builder.role(entry)));
+        objects.extend(
+            parse_table(component_roles::NAMESPACED_BINDINGS)
+                .iter()
+                .map(|entry| builder.binding(entry)),
+        );
+        objects
     })
 }
 
-/// What kubeadm makes once, when it sets a cluster up.
+/// The roles and bindings that kubeadm creates once during cluster setup.
 #[must_use]
-pub fn of_kubeadm() -> &'static [Object] {
+pub fn kubeadm_objects() -> &'static [Object] {
     static ALL: OnceLock<Vec<Object>> = OnceLock::new();
     ALL.get_or_init(|| {
-        let marks = Marks::default();
-        let roles = entries(kubeadm_roles::ROLES).into_iter().map(|own| marks.role(&own));
-        let bindings = entries(kubeadm_roles::BINDINGS).into_iter().map(|own| marks.binding(&own));
+        let builder = RbacObjectBuilder::default();
+        let roles = parse_table(kubeadm_roles::ROLES).into_iter().map(|entry| builder.role(&entry));
+        let bindings =
+            parse_table(kubeadm_roles::BINDINGS).into_iter().map(|entry| builder.binding(&entry));
         roles.chain(bindings).collect()
     })
 }
 
-/// Whether every cluster has a role or a binding of that name.
+/// Whether a role or binding is one of the defaults.
 #[must_use]
-pub fn is_usual(kind: Kind, key: &ObjectKey) -> bool {
-    static PLACES: OnceLock<OrderedSet<(Kind, ObjectKey)>> = OnceLock::new();
-    let all = || usual().iter().chain(of_kubeadm()).map(|own| (own.kind(), own.key()));
-    PLACES.get_or_init(|| all().collect()).contains(&(kind, key.clone()))
+pub fn is_default_object(kind: Kind, key: &ObjectKey) -> bool {
+    static KEYS: OnceLock<OrderedSet<(Kind, ObjectKey)>> = OnceLock::new();
+    let objects = || {
+        bootstrap_objects()
+            .iter()
+            .chain(kubeadm_objects())
+            .map(|object| (object.kind(), object.key()))
+    };
+    KEYS.get_or_init(|| objects().collect()).contains(&(kind, key.clone()))
 }
 
-/// Whether an account of `kube-system` is that of a controller.
+/// Whether a service account in `kube-system` belongs to a controller.
 #[must_use]
 pub fn is_controller(account: &str) -> bool {
     static NAMES: OnceLock<OrderedSet<&str>> = OnceLock::new();
@@ -96,42 +106,41 @@ pub fn is_controller(account: &str) -> bool {
         .contains(account)
 }
 
-/// One line without a space before it, and what stands below it.
-struct Entry {
-    /// The first word.
+/// A role or binding in a table: an unindented line and its rules.
+struct PolicyTableEntry {
     name: &'static str,
-    /// The others.
-    words: Vec<&'static str>,
+    /// The words after the name.
+    options: Vec<&'static str>,
     rules: Vec<Value>,
 }
 
-impl Entry {
-    /// What follows `key` in one of its words.
-    fn said(&self, key: &str) -> Option<&'static str> {
-        self.words.iter().find_map(|word| word.strip_prefix(key))
+impl PolicyTableEntry {
+    /// Returns the value of the option that starts with `key`.
+    fn option(&self, key: &str) -> Option<&'static str> {
+        self.options.iter().find_map(|word| word.strip_prefix(key))
     }
 
-    fn gathers(&self) -> bool {
-        self.words.contains(&"gathers")
+    fn is_aggregated(&self) -> bool {
+        self.options.contains(&"gathers")
     }
 }
 
-fn entries(table: &'static str) -> Vec<Entry> {
-    let mut all: Vec<Entry> = Vec::new();
+fn parse_table(table: &'static str) -> Vec<PolicyTableEntry> {
+    let mut parsed: Vec<PolicyTableEntry> = Vec::new();
     for line in table.lines() {
         let mut words = line.split_whitespace();
         let Some(name) = words.next() else { continue };
         if !line.starts_with(' ') {
-            all.push(Entry { name, words: words.collect(), rules: Vec::new() });
-        } else if let Some(entry) = all.last_mut() {
-            entry.rules.push(rule(if name == "events" { EVENTS } else { line }));
+            parsed.push(PolicyTableEntry { name, options: words.collect(), rules: Vec::new() });
+        } else if let Some(entry) = parsed.last_mut() {
+            entry.rules.push(parse_rule(if name == "events" { EVENTS } else { line }));
         }
     }
-    all
+    parsed
 }
 
-/// A rule as JSON; its words are sorted, as upstream writes them.
-fn rule(line: &str) -> Value {
+/// Converts a rule line to JSON, with sorted lists as in upstream.
+fn parse_rule(line: &str) -> Value {
     let words = |text: &str| {
         let words = text.split(',').map(|word| match word {
             "read" => READ,
@@ -162,17 +171,17 @@ fn rule(line: &str) -> Value {
     rule.into()
 }
 
-/// Gives those that are made of others the rules of these, as a controller would a moment later.
+/// Fills in the rules of aggregated roles, as the aggregation controller would.
 ///
 /// Source: kubernetes/kubernetes:pkg/controller/clusterroleaggregation/clusterroleaggregation_controller.go.
-fn gather(roles: &mut [Entry]) {
-    for place in 0..roles.len() {
-        let name = roles[place].name;
-        if !roles[place].gathers() {
+fn aggregate_rules(roles: &mut [PolicyTableEntry]) {
+    for index in 0..roles.len() {
+        let name = roles[index].name;
+        if !roles[index].is_aggregated() {
             continue;
         }
-        let mut parts: Vec<&Entry> =
-            roles.iter().filter(|part| part.said("joins=") == Some(name)).collect();
+        let mut parts: Vec<&PolicyTableEntry> =
+            roles.iter().filter(|part| part.option("joins=") == Some(name)).collect();
         parts.sort_by_key(|part| part.name);
         let mut rules: Vec<Value> = Vec::new();
         for rule in parts.into_iter().flat_map(|part| &part.rules) {
@@ -180,46 +189,46 @@ fn gather(roles: &mut [Entry]) {
                 rules.push(rule.clone());
             }
         }
-        roles[place].rules = rules;
+        roles[index].rules = rules;
     }
 }
 
-/// What all objects of one origin bear.
+/// Builds roles and bindings with common labels and annotations.
 #[derive(Default)]
-struct Marks {
+struct RbacObjectBuilder {
     labels: Labels,
     annotations: Labels,
 }
 
-impl Marks {
-    fn role(&self, entry: &Entry) -> Object {
+impl RbacObjectBuilder {
+    fn role(&self, entry: &PolicyTableEntry) -> Object {
         let mut fields = Map::new();
-        if entry.gathers() {
+        if entry.is_aggregated() {
             let label = format!("{AGGREGATE_TO}{}", entry.name);
             let selectors = json!([{"matchLabels": { label: "true" }}]);
             fields
                 .insert("aggregationRule".to_owned(), json!({ "clusterRoleSelectors": selectors }));
         }
         fields.insert("rules".to_owned(), entry.rules.clone().into());
-        let joined = entry.said("joins=").map(|role| format!("{AGGREGATE_TO}{role}"));
+        let joined = entry.option("joins=").map(|role| format!("{AGGREGATE_TO}{role}"));
         self.object((Kind::ClusterRole, Kind::Role), (entry.name, joined), fields)
     }
 
-    fn binding(&self, entry: &Entry) -> Object {
-        let own = entry.name.split_once('/').map_or(entry.name, |(_, name)| name);
-        let role = entry.said("as=").unwrap_or(own);
-        let subjects = entry.words.iter().filter_map(|word| subject(word)).collect();
-        self.bound(entry.name, role, subjects)
+    fn binding(&self, entry: &PolicyTableEntry) -> Object {
+        let short_name = entry.name.split_once('/').map_or(entry.name, |(_, name)| name);
+        let role = entry.option("as=").unwrap_or(short_name);
+        let subjects = entry.options.iter().filter_map(|word| parse_subject(word)).collect();
+        self.build_binding(entry.name, role, subjects)
     }
 
-    /// The binding of a controller's account.
-    fn account_of(&self, controller: &Entry) -> Object {
+    /// Binds a controller's role to its service account.
+    fn controller_binding(&self, controller: &PolicyTableEntry) -> Object {
         let account = controller.name.strip_prefix(controller_roles::PREFIX).unwrap_or_default();
-        let subjects = subject(&format!("account/{account}")).into_iter().collect();
-        self.bound(controller.name, controller.name, subjects)
+        let subjects = parse_subject(&format!("account/{account}")).into_iter().collect();
+        self.build_binding(controller.name, controller.name, subjects)
     }
 
-    fn bound(&self, name: &str, role: &str, subjects: Vec<Value>) -> Object {
+    fn build_binding(&self, name: &str, role: &str, subjects: Vec<Value>) -> Object {
         let kind = if name.contains('/') { Kind::Role } else { Kind::ClusterRole };
         let role = json!({"apiGroup": GROUP, "kind": kind.name(), "name": role});
         let mut fields = Map::from_iter([("roleRef".to_owned(), role)]);
@@ -229,28 +238,28 @@ impl Marks {
         self.object((Kind::ClusterRoleBinding, Kind::RoleBinding), (name, None), fields)
     }
 
-    /// An object of the first kind, or in a namespace of the second one.
+    /// Uses the second kind if `name` has a namespace prefix, and the first otherwise.
     fn object(
         &self,
-        (everywhere, local): (Kind, Kind),
+        (cluster_kind, local): (Kind, Kind),
         (name, label): (&str, Option<String>),
         fields: Map<String, Value>,
     ) -> Object {
         let (namespace, name) = name.split_once('/').unwrap_or(("", name));
-        let kind = if namespace.is_empty() { everywhere } else { local };
-        let labels = label.map_or_else(|| self.labels.clone(), |own| self.labels.with(own, "true"));
+        let kind = if namespace.is_empty() { cluster_kind } else { local };
+        let labels = label.map_or_else(|| self.labels.clone(), |key| self.labels.with(key, "true"));
         let metadata = ObjectMeta {
             labels,
             annotations: self.annotations.clone(),
-            rest: Rest::from(fields),
+            rest: RawFields::from(fields),
             ..ObjectMeta::named(namespace, name)
         };
-        Object::Stored(Arc::new(Stored { kind, metadata }))
+        Object::Stored(Arc::new(Unstructured { kind, metadata }))
     }
 }
 
-/// Whom a word means: `group/NAME`, `user/NAME`, or `account/NAME` of `kube-system`.
-fn subject(word: &str) -> Option<Value> {
+/// Parses `group/NAME`, `user/NAME` or `account/NAME`, a service account in `kube-system`.
+fn parse_subject(word: &str) -> Option<Value> {
     let (kind, name) = word.split_once('/')?;
     Some(match kind {
         "account" => json!({"kind": "ServiceAccount", "name": name, "namespace": "kube-system"}),
@@ -264,28 +273,28 @@ mod tests {
     use super::*;
 
     fn find(kind: Kind, namespace: &str, name: &str) -> Value {
-        let mut all = usual().iter().chain(of_kubeadm());
-        let is_it = |own: &&Object| {
-            let meta = own.meta();
-            own.kind() == kind && meta.namespace == namespace && meta.name == name
+        let mut objects = bootstrap_objects().iter().chain(kubeadm_objects());
+        let matches = |object: &&Object| {
+            let meta = object.meta();
+            object.kind() == kind && meta.namespace == namespace && meta.name == name
         };
-        all.find(is_it).map(Object::to_json).unwrap_or_default()
+        objects.find(matches).map(Object::to_json).unwrap_or_default()
     }
 
     #[test]
-    fn a_role_is_written_as_upstream_writes_it() {
-        let marks = |labels: Value| {
+    fn default_roles_match_upstream_json() {
+        let metadata = |labels: Value| {
             json!({"labels": labels,
                 "annotations": {"rbac.authorization.kubernetes.io/autoupdate": "true"}})
         };
-        let mut wanted = marks(json!({"kubernetes.io/bootstrapping": "rbac-defaults"}));
-        wanted["name"] = json!("system:controller:bootstrap-signer");
-        wanted["namespace"] = json!("kube-public");
+        let mut expected = metadata(json!({"kubernetes.io/bootstrapping": "rbac-defaults"}));
+        expected["name"] = json!("system:controller:bootstrap-signer");
+        expected["namespace"] = json!("kube-public");
         let events = json!({"apiGroups": ["", "events.k8s.io"], "resources": ["events"],
             "verbs": ["create", "patch", "update"]});
         assert_eq!(
             find(Kind::Role, "kube-public", "system:controller:bootstrap-signer"),
-            json!({"apiVersion": "rbac.authorization.k8s.io/v1", "kind": "Role", "metadata": wanted,
+            json!({"apiVersion": "rbac.authorization.k8s.io/v1", "kind": "Role", "metadata": expected,
             "rules": [
                 {"apiGroups": [""], "resources": ["configmaps"], "verbs": ["get", "list", "watch"]},
                 {"apiGroups": [""], "resourceNames": ["cluster-info"], "resources": ["configmaps"],
@@ -307,24 +316,25 @@ mod tests {
     }
 
     #[test]
-    fn who_is_made_of_others_has_their_rules() {
+    fn aggregated_roles_contain_the_rules_of_their_parts() {
         let rules = |name: &str| {
             let role = find(Kind::ClusterRole, "", name);
             role["rules"].as_array().cloned().unwrap_or_default()
         };
         assert!(!rules("view").is_empty());
         assert_eq!(rules("view"), rules("system:aggregate-to-view"));
-        let all = |parts: &[&str]| parts.iter().flat_map(|name| rules(name)).collect::<Vec<_>>();
-        assert_eq!(rules("edit"), all(&["system:aggregate-to-edit", "view"]));
-        assert_eq!(rules("admin"), all(&["edit", "system:aggregate-to-admin"]));
+        let rules_of =
+            |parts: &[&str]| parts.iter().flat_map(|name| rules(name)).collect::<Vec<_>>();
+        assert_eq!(rules("edit"), rules_of(&["system:aggregate-to-edit", "view"]));
+        assert_eq!(rules("admin"), rules_of(&["edit", "system:aggregate-to-admin"]));
     }
 
     #[test]
-    fn every_object_is_there_once_and_every_binding_gives_a_role() {
-        let all = || usual().iter().chain(of_kubeadm());
-        let places: OrderedSet<_> = all().map(|own| (own.kind(), own.key())).collect();
-        assert_eq!(places.len(), all().count());
-        for object in all() {
+    fn objects_are_unique_and_bindings_reference_existing_roles() {
+        let objects = || bootstrap_objects().iter().chain(kubeadm_objects());
+        let keys: OrderedSet<_> = objects().map(|object| (object.kind(), object.key())).collect();
+        assert_eq!(keys.len(), objects().count());
+        for object in objects() {
             let Some(role) = object.meta().rest.get("roleRef") else { continue };
             let text = |field: &str| role[field].as_str().unwrap_or_default();
             let namespace = object.meta().namespace.as_str();
@@ -332,7 +342,7 @@ mod tests {
             assert_ne!(find(kind, namespace, text("name")), Value::Null, "{}", object.key());
         }
         assert!(is_controller("node-controller") && !is_controller("default"));
-        assert!(is_usual(Kind::ClusterRole, &ObjectKey::new("", "view")));
-        assert!(!is_usual(Kind::Role, &ObjectKey::new("default", "view")));
+        assert!(is_default_object(Kind::ClusterRole, &ObjectKey::new("", "view")));
+        assert!(!is_default_object(Kind::Role, &ObjectKey::new("default", "view")));
     }
 }

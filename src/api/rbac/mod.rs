@@ -1,7 +1,7 @@
 //! Role-based access control: policy rules, bindings and authorization decisions.
 //!
-//! Roles and bindings are stored as they were written; here they are read. The API server asks before
-//! each call, and so does whoever wants to know beforehand (`kubectl auth can-i`).
+//! Roles and bindings are stored as raw JSON and parsed here. The API server authorizes every request with
+//! this module, and `kubectl auth can-i` uses it too.
 //!
 //! | file | what lives there |
 //! |---|---|
@@ -21,105 +21,109 @@ use serde::{Deserialize, Serialize};
 
 use super::Str;
 
-pub use authorizer::Policy;
-pub use bindings::{Binding, Caller};
-pub use bootstrap_policy::{is_controller, is_usual, of_kubeadm, usual};
+pub use authorizer::RbacPolicy;
+pub use bindings::{RbacUser, RoleBinding};
+pub use bootstrap_policy::{bootstrap_objects, is_controller, is_default_object, kubeadm_objects};
 
-/// What everything is called in a rule.
-const ALL: &str = "*";
+#[doc(hidden)]
+pub use crate::aliases::rbac::*;
 
-/// One rule of a role: these verbs on these things.
+const WILDCARD: &str = "*";
+
+/// A rule of a role, which allows verbs on resources or URLs.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
 pub struct PolicyRule {
     /// `get`, `list`, `create` …, or `*`.
     pub verbs: Vec<Str>,
-    /// Groups of the API; empty text means the core group.
+    /// The API groups. An empty string is the core group.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub api_groups: Vec<Str>,
     /// `pods`, `pods/log`, `*/scale`, or `*`.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub resources: Vec<Str>,
-    /// Only objects of these names; none means all.
+    /// Restricts the rule to these object names. Empty means all.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub resource_names: Vec<Str>,
-    /// Paths that are no objects: `/healthz`, `/metrics`, `/api/*`.
+    /// Non-resource paths, such as `/healthz`, `/metrics` or `/api/*`.
     #[serde(rename = "nonResourceURLs", skip_serializing_if = "Vec::is_empty")]
     pub non_resource_urls: Vec<Str>,
 }
 
-/// What somebody wants to do something with.
+/// The resource or URL that a request acts on.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Target<'a> {
-    /// Objects.
+pub enum RequestTarget<'a> {
+    /// A resource request.
     Resource {
-        /// The group of the API; empty for the core group.
+        /// The API group. Empty for the core group.
         group: &'a str,
-        /// `pods`.
+        /// The resource, such as `pods`.
         resource: &'a str,
         /// `log`, `status`, `scale` …; empty for the object itself.
         subresource: &'a str,
-        /// Which one; empty for many.
+        /// The object name. Empty for a collection.
         name: &'a str,
     },
-    /// A path that is no object.
+    /// A non-resource URL.
     Url(&'a str),
 }
 
-fn has(words: &[Str], word: &str) -> bool {
-    words.iter().any(|own| own == word)
+fn contains(values: &[Str], value: &str) -> bool {
+    values.iter().any(|entry| entry == value)
 }
 
-fn has_all(words: &[Str], wanted: &[Str]) -> bool {
-    wanted.iter().all(|word| has(words, word))
+fn contains_all(values: &[Str], required: &[Str]) -> bool {
+    required.iter().all(|value| contains(values, value))
 }
 
-/// Whether a path of a rule means another: a star at the end stands for everything that follows.
+/// Whether a rule's URL matches `path`. A trailing `*` matches any suffix.
 #[must_use]
-pub fn url_covers(rule: &str, asked: &str) -> bool {
-    rule == asked || rule.ends_with('*') && asked.starts_with(rule.trim_end_matches('*'))
+pub fn url_covers(rule: &str, path: &str) -> bool {
+    rule == path || rule.ends_with('*') && path.starts_with(rule.trim_end_matches('*'))
 }
 
 impl PolicyRule {
     /// Whether it allows `verb` on `target`.
     #[must_use]
-    pub fn allows(&self, verb: &str, target: Target<'_>) -> bool {
-        let verbs = has(&self.verbs, ALL) || has(&self.verbs, verb);
+    pub fn allows(&self, verb: &str, target: RequestTarget<'_>) -> bool {
+        let verbs = contains(&self.verbs, WILDCARD) || contains(&self.verbs, verb);
         verbs
             && match target {
-                Target::Url(path) => {
+                RequestTarget::Url(path) => {
                     self.non_resource_urls.iter().any(|rule| url_covers(rule, path))
                 }
-                Target::Resource { group, resource, subresource, name } => {
-                    (has(&self.api_groups, ALL) || has(&self.api_groups, group))
-                        && self.means(resource, subresource)
-                        && (self.resource_names.is_empty() || has(&self.resource_names, name))
+                RequestTarget::Resource { group, resource, subresource, name } => {
+                    (contains(&self.api_groups, WILDCARD) || contains(&self.api_groups, group))
+                        && self.matches_resource(resource, subresource)
+                        && (self.resource_names.is_empty() || contains(&self.resource_names, name))
                 }
             }
     }
 
-    fn means(&self, resource: &str, subresource: &str) -> bool {
-        self.resources.iter().any(|own| match own.split_once('/') {
-            _ if own == ALL => true,
-            Some((of, part)) => part == subresource && (of == ALL || of == resource),
-            None => subresource.is_empty() && own == resource,
+    fn matches_resource(&self, resource: &str, subresource: &str) -> bool {
+        self.resources.iter().any(|entry| match entry.split_once('/') {
+            _ if entry == WILDCARD => true,
+            Some((parent, part)) => {
+                part == subresource && (parent == WILDCARD || parent == resource)
+            }
+            None => subresource.is_empty() && entry == resource,
         })
     }
 
-    /// The same as rules of one verb and one thing each.
-    fn parts(&self) -> Vec<PolicyRule> {
-        let one = |word: &Str| vec![word.clone()];
+    /// Splits the rule into rules with a single verb and target.
+    fn break_down(&self) -> Vec<PolicyRule> {
+        let single = |value: &Str| vec![value.clone()];
         let mut parts = Vec::new();
         for group in &self.api_groups {
             for resource in &self.resources {
                 for verb in &self.verbs {
                     let part = PolicyRule {
-                        verbs: one(verb),
-                        api_groups: one(group),
-                        resources: one(resource),
+                        verbs: single(verb),
+                        api_groups: single(group),
+                        resources: single(resource),
                         ..PolicyRule::default()
                     };
-                    let named = |name| PolicyRule { resource_names: one(name), ..part.clone() };
+                    let named = |name| PolicyRule { resource_names: single(name), ..part.clone() };
                     parts.extend(self.resource_names.iter().map(named));
                     if self.resource_names.is_empty() {
                         parts.push(part);
@@ -129,8 +133,8 @@ impl PolicyRule {
         }
         for url in &self.non_resource_urls {
             let part = |verb| PolicyRule {
-                verbs: one(verb),
-                non_resource_urls: one(url),
+                verbs: single(verb),
+                non_resource_urls: single(url),
                 ..PolicyRule::default()
             };
             parts.extend(self.verbs.iter().map(part));
@@ -138,20 +142,21 @@ impl PolicyRule {
         parts
     }
 
-    /// Whether it allows all that `part` does, which has one verb and one thing.
+    /// Whether this rule covers `part`, which has a single verb and target.
     fn covers(&self, part: &PolicyRule) -> bool {
         let is_sub = |path: &Str| {
             path.split_once('/')
-                .is_some_and(|(_, part)| has(&self.resources, &format!("{ALL}/{part}")))
+                .is_some_and(|(_, part)| contains(&self.resources, &format!("{WILDCARD}/{part}")))
         };
-        let resources = has(&self.resources, ALL)
-            || part.resources.iter().all(|path| has(&self.resources, path) || is_sub(path));
+        let resources = contains(&self.resources, WILDCARD)
+            || part.resources.iter().all(|path| contains(&self.resources, path) || is_sub(path));
         let names = self.resource_names.is_empty()
             || !part.resource_names.is_empty()
-                && has_all(&self.resource_names, &part.resource_names);
+                && contains_all(&self.resource_names, &part.resource_names);
         let urls = |path: &Str| self.non_resource_urls.iter().any(|rule| url_covers(rule, path));
-        (has(&self.verbs, ALL) || has_all(&self.verbs, &part.verbs))
-            && (has(&self.api_groups, ALL) || has_all(&self.api_groups, &part.api_groups))
+        (contains(&self.verbs, WILDCARD) || contains_all(&self.verbs, &part.verbs))
+            && (contains(&self.api_groups, WILDCARD)
+                || contains_all(&self.api_groups, &part.api_groups))
             && resources
             && names
             && part.non_resource_urls.iter().all(urls)
@@ -169,19 +174,19 @@ impl std::fmt::Display for PolicyRule {
             ("ResourceNames", &self.resource_names),
             ("Verbs", &self.verbs),
         ];
-        let there = parts.into_iter().filter(|(_, words)| !words.is_empty());
-        let text = there.map(|(name, words)| {
-            let words: Vec<String> = words.iter().map(|word| format!("{word:?}")).collect();
-            format!("{name}:[{}]", words.join(" "))
+        let non_empty = parts.into_iter().filter(|(_, values)| !values.is_empty());
+        let text = non_empty.map(|(name, values)| {
+            let values: Vec<String> = values.iter().map(|value| format!("{value:?}")).collect();
+            format!("{name}:[{}]", values.join(" "))
         });
         write!(f, "{{{}}}", text.collect::<Vec<_>>().join(", "))
     }
 }
 
-/// What `granted` allows and `owned` does not, in rules of one verb and one thing each. Who grants more
-/// than he has is refused.
+/// Returns the single-verb rules in `granted` that `owned` does not cover. Used to prevent privilege
+/// escalation.
 #[must_use]
-pub fn uncovered(owned: &[PolicyRule], granted: &[PolicyRule]) -> Vec<PolicyRule> {
-    let parts = granted.iter().flat_map(PolicyRule::parts);
+pub fn uncovered_rules(owned: &[PolicyRule], granted: &[PolicyRule]) -> Vec<PolicyRule> {
+    let parts = granted.iter().flat_map(PolicyRule::break_down);
     parts.filter(|part| !owned.iter().any(|rule| rule.covers(part))).collect()
 }

@@ -1,10 +1,11 @@
 //! CSIStorageCapacity: a driver's remaining capacity for a storage class in a topology segment.
 //!
-//! The objects are kept as they were written; here is what the scheduler and the provisioner read in them.
+//! The objects are stored as raw JSON. This module reads the fields that the scheduler and the provisioner
+//! use.
 //!
-//! Where a driver asks the scheduler to heed its room and there is no such object for a class, no machine has any.
+//! If a driver enables capacity tracking and a class has no such object, no node has capacity for it.
 //!
-//! Simplified: drivers here publish none by themselves; a scenario does it for them.
+//! Simplified: drivers do not publish these objects. A scenario has to create them.
 //! Source: kubernetes/api:storage/v1/types.go;
 //! kubernetes/kubernetes:pkg/scheduler/framework/plugins/volumebinding/binder.go `hasEnoughCapacity`.
 
@@ -14,52 +15,57 @@ use serde_json::Value;
 use crate::api::quantity::Format;
 use crate::api::{LabelSelector, Labels, Object, PersistentVolumeClaim, Quantity};
 
-/// The room for one class in one place.
+#[doc(hidden)]
+pub use crate::aliases::storage_csi_storage_capacity::*;
+
+/// The capacity of one storage class in one topology segment.
 #[derive(Clone, Debug)]
 pub struct Capacity {
-    /// The object that says so.
+    /// The underlying CSIStorageCapacity.
     object: Object,
-    /// The machines that reach it; none: no machine does.
+    /// Selects the nodes that can access the storage. If unset, none can.
     pub topology: Option<LabelSelector>,
-    /// How much is left \[bytes\]; none: nobody knows.
+    /// The remaining capacity in bytes, if known.
     pub left: Option<i64>,
-    /// The largest volume that can be made \[bytes\]; none: as much as is left.
-    largest: Option<i64>,
+    /// In bytes. Defaults to the remaining capacity.
+    max_volume_size: Option<i64>,
 }
 
 impl Capacity {
-    /// What a CSIStorageCapacity says, if it is about `class`.
+    /// Parses a CSIStorageCapacity. Returns `None` if it is for another class.
     #[must_use]
     pub fn of(object: &Object, class: &str) -> Option<Capacity> {
         let rest = &object.meta().rest;
         let bytes = |field: &str| Some(Quantity::deserialize(rest.get(field)?).ok()?.value());
         (rest.get("storageClassName")? == class).then(|| Capacity {
             object: object.clone(),
-            topology: rest.get("nodeTopology").and_then(|own| LabelSelector::deserialize(own).ok()),
+            topology: rest
+                .get("nodeTopology")
+                .and_then(|json| LabelSelector::deserialize(json).ok()),
             left: bytes("capacity"),
-            largest: bytes("maximumVolumeSize"),
+            max_volume_size: bytes("maximumVolumeSize"),
         })
     }
 
-    /// Whether a machine with these labels reaches it.
+    /// Whether a node with these labels can access the storage.
     #[must_use]
     pub fn is_near(&self, labels: &Labels) -> bool {
-        self.topology.as_ref().is_some_and(|own| own.matches(labels))
+        self.topology.as_ref().is_some_and(|selector| selector.matches(labels))
     }
 
-    /// Whether a volume of so many bytes can be made, as far as the scheduler can tell.
+    /// Whether the scheduler considers the capacity sufficient for a volume of this size.
     #[must_use]
     pub fn offers(&self, bytes: i64) -> bool {
-        self.largest.or(self.left).is_some_and(|most| most >= bytes)
+        self.max_volume_size.or(self.left).is_some_and(|max| max >= bytes)
     }
 
-    /// Whether it really can.
+    /// Whether a volume of this size can actually be provisioned.
     #[must_use]
     pub fn holds(&self, bytes: i64) -> bool {
         self.offers(bytes) && self.left.is_none_or(|left| left >= bytes)
     }
 
-    /// The object with so many bytes more, or fewer.
+    /// Returns a copy of the object with `bytes` added to its capacity.
     #[must_use]
     pub fn changed_by(&self, bytes: i64) -> Object {
         let mut object = self.object.clone();
@@ -71,14 +77,14 @@ impl Capacity {
     }
 }
 
-/// Whether a CSIDriver asks the scheduler to heed its capacity.
+/// Whether a CSIDriver enables capacity-aware scheduling.
 #[must_use]
-pub fn is_tracked(driver: &Object) -> bool {
+pub fn tracks_capacity(driver: &Object) -> bool {
     driver.meta().rest.at("/spec/storageCapacity") == Some(&Value::Bool(true))
 }
 
-/// How much a claim asks for \[bytes\].
+/// Returns a claim's storage request in bytes.
 #[must_use]
-pub fn wanted(claim: &PersistentVolumeClaim) -> i64 {
+pub fn requested_bytes(claim: &PersistentVolumeClaim) -> i64 {
     claim.spec.resources.requests.get("storage").map_or(0, Quantity::value)
 }

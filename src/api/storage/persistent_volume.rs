@@ -6,10 +6,10 @@ use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
 use crate::api::kind_behavior::Describe;
-use crate::api::kind_metadata::{Facts, facts};
+use crate::api::kind_metadata::{KindMetadata, facts};
 use crate::api::labels::{LabelSelector, Labels};
 use crate::api::meta::{ObjectKey, ObjectMeta, Str, Uid};
-use crate::api::persistent_volume_claim::{OLD_CLASS, PersistentVolumeClaim};
+use crate::api::persistent_volume_claim::{BETA_CLASS_ANNOTATION, PersistentVolumeClaim};
 use crate::api::pod::NodeSelector;
 use crate::api::printer_columns::{self, Column};
 use crate::api::quantity::ResourceList;
@@ -18,119 +18,120 @@ use crate::api::volume_source::{
     CsiPersistentVolumeSource, HostPathVolumeSource, LocalVolumeSource, NfsVolumeSource,
 };
 
-/// The word for size in capacities and requests.
+/// The resource name in capacities and requests.
 const STORAGE: &str = "storage";
 
-/// The access modes, as bits.
-const MODES: [&str; 4] = ["ReadWriteOnce", "ReadOnlyMany", "ReadWriteMany", "ReadWriteOncePod"];
+/// The index of each mode is its bit in a mode set.
+const ACCESS_MODES: [&str; 4] =
+    ["ReadWriteOnce", "ReadOnlyMany", "ReadWriteMany", "ReadWriteOncePod"];
 
-/// Annotation of a volume: the driver that made it.
+/// The volume annotation that names its provisioner.
 /// Source: kubernetes-sigs/sig-storage-lib-external-provisioner:controller/controller.go
 /// `annDynamicallyProvisioned`.
 pub const PROVISIONED_BY: Str = arcstr::literal!("pv.kubernetes.io/provisioned-by");
 
-/// Annotation of a volume or a claim: a controller chose the other side, not the user.
+/// Marks a volume or claim whose binding was chosen by a controller, not by the user.
 #[doc(hidden)]
 pub const BOUND_BY_CONTROLLER: Str = arcstr::literal!("pv.kubernetes.io/bound-by-controller");
 
-/// Nobody has looked at it yet.
+/// The phase of a new volume or claim.
 pub const PENDING: Str = arcstr::literal!("Pending");
-/// Nobody has it.
+/// The phase of a volume that is not bound.
 pub const AVAILABLE: Str = arcstr::literal!("Available");
-/// A claim has it; a claim that has a volume says the same word.
+/// The phase of a bound volume or claim.
 pub const BOUND: Str = arcstr::literal!("Bound");
-/// Its claim is gone.
+/// The phase of a volume whose claim was deleted.
 pub const RELEASED: Str = arcstr::literal!("Released");
 
-/// Storage that is there.
+/// A piece of provisioned storage.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
 pub struct PersistentVolume {
-    /// Its name and labels.
+    /// Standard object metadata.
     pub metadata: ObjectMeta,
-    /// What it is.
+    /// The desired state.
     pub spec: PersistentVolumeSpec,
-    /// Whether somebody has it.
+    /// The observed state.
     pub status: PersistentVolumeStatus,
 }
 
-/// Whether somebody has a volume.
+/// The observed state of a PersistentVolume.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
 pub struct PersistentVolumeStatus {
-    /// `Pending`, `Available`, `Bound`, `Released` (its claim is gone, the data is not) or `Failed`.
+    /// `Pending`, `Available`, `Bound`, `Released` (claim deleted, data kept) or `Failed`.
     #[serde(skip_serializing_if = "Str::is_empty")]
     pub phase: Str,
-    /// Why it is so.
+    /// A human-readable explanation of the phase.
     #[serde(skip_serializing_if = "Str::is_empty")]
     pub message: Str,
 }
 
-/// What a volume offers.
+/// The desired state of a PersistentVolume.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
 pub struct PersistentVolumeSpec {
-    /// How much it holds.
+    /// The size of the volume.
     #[serde(skip_serializing_if = "ResourceList::is_empty")]
     pub capacity: ResourceList,
-    /// How it can be mounted.
+    /// The supported access modes.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub access_modes: Vec<Str>,
-    /// Its class; empty: none.
+    /// The storage class, or empty for none.
     #[serde(skip_serializing_if = "Str::is_empty")]
     pub storage_class_name: Str,
-    /// The machines that can reach it. Default: all.
+    /// The nodes that can access the volume. Default: all.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub node_affinity: Option<VolumeNodeAffinity>,
-    /// The claim that it is kept for, or that has it.
+    /// The claim that the volume is bound to or reserved for.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub claim_ref: Option<ClaimReference>,
-    /// What becomes of it without its claim: `Retain` or `Delete`. Default: `Retain`.
+    /// The action when the claim is deleted: `Retain` or `Delete`. Default: `Retain`.
     #[serde(skip_serializing_if = "Str::is_empty")]
     pub persistent_volume_reclaim_policy: Str,
     /// `Filesystem` or `Block`. Default: `Filesystem`.
     #[serde(skip_serializing_if = "Str::is_empty")]
     pub volume_mode: Str,
-    /// A path of whatever machine the pod is on.
+    /// A path on the node where the pod runs.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub host_path: Option<HostPathVolumeSource>,
-    /// A disk of the machines that `nodeAffinity` names.
+    /// Local storage on the nodes selected by `nodeAffinity`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub local: Option<LocalVolumeSource>,
-    /// A server beside the cluster.
+    /// An NFS share outside the cluster.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub nfs: Option<NfsVolumeSource>,
-    /// A disk or share that a driver knows.
+    /// A volume managed by a CSI driver.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub csi: Option<Arc<CsiPersistentVolumeSource>>,
 }
 
-/// The machines that can reach a volume.
+/// The nodes that can access a volume.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
 pub struct VolumeNodeAffinity {
-    /// Unset: all.
+    /// The selector that nodes must match. Unset matches all nodes.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub required: Option<NodeSelector>,
 }
 
-/// A claim, as a volume names it.
+/// A volume's reference to a claim.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
 pub struct ClaimReference {
-    /// Its namespace.
+    /// The namespace of the claim.
     #[serde(skip_serializing_if = "Str::is_empty")]
     pub namespace: Str,
-    /// Its name.
+    /// The name of the claim.
     #[serde(skip_serializing_if = "Str::is_empty")]
     pub name: Str,
-    /// Its identity, once it has the volume; without one the volume is only kept for it.
+    /// The UID of the claim. If unset, the volume is reserved but not yet bound.
     #[serde(skip_serializing_if = "Uid::is_unset")]
     pub uid: Uid,
 }
 
-/// Gives each claim a volume of its own, the smallest that fits, those that came first before the
-/// others; none where no volume is left. The answer has the order of the claims.
+/// Assigns each claim the smallest free volume that fits, oldest claims first. Results are in the order of
+/// `claims`, with `None` for unmatched ones.
 ///
 /// Source: kubernetes/component-helpers:storage/volume/pv_helpers.go `FindMatchingVolume`.
 #[must_use]
@@ -139,61 +140,60 @@ pub fn match_volumes<'v>(
     volumes: &[&'v PersistentVolume],
 ) -> Vec<Option<&'v PersistentVolume>> {
     let mut free = volumes.to_vec();
-    free.sort_by_key(|volume| (size(&volume.spec.capacity), volume.metadata.name.clone()));
+    free.sort_by_key(|volume| (storage_size(&volume.spec.capacity), volume.metadata.name.clone()));
     let mut order: Vec<usize> = (0..claims.len()).collect();
-    // A volume that is named, or kept for a claim, is nobody else's.
-    let is_free_to_choose = |claim: &PersistentVolumeClaim| {
-        claim.spec.volume_name.is_empty() && !volumes.iter().any(|own| own.is_kept_for(claim))
+    // Match pre-bound claims first, so that no other claim takes their volumes.
+    let is_unreserved = |claim: &PersistentVolumeClaim| {
+        claim.spec.volume_name.is_empty() && !volumes.iter().any(|pv| pv.is_kept_for(claim))
     };
-    order.sort_by_key(|place| {
-        let claim = claims[*place];
+    order.sort_by_key(|index| {
+        let claim = claims[*index];
         let meta = &claim.metadata;
-        (is_free_to_choose(claim), meta.creation_timestamp, meta.key())
+        (is_unreserved(claim), meta.creation_timestamp, meta.key())
     });
     let mut matched = vec![None; claims.len()];
-    for place in order {
-        let found = free.iter().position(|volume| volume.fits(claims[place]));
-        matched[place] = found.map(|found| free.remove(found));
+    for index in order {
+        let found = free.iter().position(|volume| volume.fits(claims[index]));
+        matched[index] = found.map(|found| free.remove(found));
     }
     matched
 }
 
-fn size(list: &ResourceList) -> i128 {
+fn storage_size(list: &ResourceList) -> i128 {
     list.get(STORAGE).map_or(0, |size| size.nano)
 }
 
-/// The volume that a claim gets of these. Those with the fewest access modes come first, so that nobody
-/// takes what others need; among them one that is kept for the claim, or the smallest that fits. A
-/// claim that `waits` for its pod gets only what is kept for it.
+/// Picks a volume for a claim. Prefers the fewest access modes, to leave versatile volumes for others, then a
+/// reserved volume, then the smallest. With `delay_binding`, only reserved volumes match.
 ///
 /// Source: kubernetes/kubernetes:pkg/controller/volume/persistentvolume/index.go `findByClaim`,
 /// kubernetes/component-helpers:storage/volume/pv_helpers.go `FindMatchingVolume`.
 pub fn best_match<'v>(
     claim: &PersistentVolumeClaim,
     volumes: impl Iterator<Item = &'v Arc<PersistentVolume>>,
-    waits: bool,
+    delay_binding: bool,
 ) -> Option<&'v Arc<PersistentVolume>> {
-    let may_go =
-        |own: &PersistentVolume| own.is_kept_for(claim) || !waits && own.status.phase == AVAILABLE;
-    let fitting =
-        volumes.filter(|own| own.fits(claim) && !own.metadata.is_terminating() && may_go(own));
-    fitting.min_by_key(|own| {
-        let modes = own.modes();
-        let rank = (modes.count_ones(), modes, !own.is_kept_for(claim));
-        (rank, size(&own.spec.capacity), own.metadata.name.clone())
+    let can_bind = |pv: &PersistentVolume| {
+        pv.is_kept_for(claim) || !delay_binding && pv.status.phase == AVAILABLE
+    };
+    let candidates =
+        volumes.filter(|pv| pv.fits(claim) && !pv.metadata.is_terminating() && can_bind(pv));
+    candidates.min_by_key(|pv| {
+        let modes = pv.access_mode_bits();
+        let rank = (modes.count_ones(), modes, !pv.is_kept_for(claim));
+        (rank, storage_size(&pv.spec.capacity), pv.metadata.name.clone())
     })
 }
 
-/// The class of attributes that a claim asks for or a volume has; empty: none.
-fn attributes(meta: &ObjectMeta) -> &str {
-    let said = meta.rest.get("spec").and_then(|spec| spec.get("volumeAttributesClassName"));
-    said.and_then(Value::as_str).unwrap_or_default()
+/// Returns the `volumeAttributesClassName` of a claim or volume, or an empty string.
+fn attributes_class(meta: &ObjectMeta) -> &str {
+    let name = meta.rest.get("spec").and_then(|spec| spec.get("volumeAttributesClassName"));
+    name.and_then(Value::as_str).unwrap_or_default()
 }
 
 impl PersistentVolume {
-    /// Names a claim in `claimRef`.
     #[doc(hidden)]
-    pub fn refer_to(&mut self, claim: &ObjectMeta) {
+    pub fn set_claim_ref(&mut self, claim: &ObjectMeta) {
         let (namespace, name) = (claim.namespace.clone(), claim.name.clone());
         self.spec.claim_ref = Some(ClaimReference { namespace, name, uid: claim.uid });
         let rest = &mut self.metadata.rest;
@@ -203,7 +203,7 @@ impl PersistentVolume {
         rest.set("spec", Some(Value::Object(spec)));
     }
 
-    /// Gives the volume to a claim, and notes when it was not reserved for that claim.
+    /// Binds the volume to a claim. Sets `bound-by-controller` unless it was reserved for that claim.
     ///
     /// Source: kubernetes/component-helpers:storage/volume/pv_helpers.go `GetBindVolumeToClaim`.
     #[doc(hidden)]
@@ -211,132 +211,133 @@ impl PersistentVolume {
         if !self.is_kept_for(claim) {
             self.metadata.annotations = self.metadata.annotations.with(BOUND_BY_CONTROLLER, "yes");
         }
-        self.refer_to(&claim.metadata);
+        self.set_claim_ref(&claim.metadata);
     }
 
-    /// Whether it is kept for this claim, or this claim has it.
+    /// Whether the volume is bound to or reserved for `claim`.
     #[must_use]
     pub fn is_kept_for(&self, claim: &PersistentVolumeClaim) -> bool {
-        let (own, meta) = (&self.spec.claim_ref, &claim.metadata);
-        own.as_ref().is_some_and(|it| {
-            (&it.namespace, &it.name) == (&meta.namespace, &meta.name)
-                && (it.uid.is_unset() || it.uid == meta.uid)
+        let (claim_ref, meta) = (&self.spec.claim_ref, &claim.metadata);
+        claim_ref.as_ref().is_some_and(|target| {
+            (&target.namespace, &target.name) == (&meta.namespace, &meta.name)
+                && (target.uid.is_unset() || target.uid == meta.uid)
         })
     }
 
-    /// Its class; empty: none.
+    /// Returns the storage class, or an empty string.
     ///
     /// Source: kubernetes/kubernetes:pkg/apis/core/v1/helper/helpers.go `GetPersistentVolumeClass`.
     #[must_use]
     pub fn class(&self) -> &str {
-        self.metadata.annotations.get(&OLD_CLASS).unwrap_or(&self.spec.storage_class_name)
+        self.metadata
+            .annotations
+            .get(&BETA_CLASS_ANNOTATION)
+            .unwrap_or(&self.spec.storage_class_name)
     }
 
-    /// The claim that it belongs to or is kept for.
+    /// Returns the claim that the volume is bound to or reserved for.
     #[must_use]
     pub fn claim(&self) -> Option<ObjectKey> {
-        let own = self.spec.claim_ref.as_ref()?;
-        Some(ObjectKey { namespace: own.namespace.clone(), name: own.name.clone() })
+        let claim_ref = self.spec.claim_ref.as_ref()?;
+        Some(ObjectKey { namespace: claim_ref.namespace.clone(), name: claim_ref.name.clone() })
     }
 
-    /// Why it cannot be given to a claim that names it, in Kubernetes' words.
+    /// Returns Kubernetes' error message if the volume does not satisfy a claim that names it.
     ///
     /// Source: kubernetes/kubernetes:pkg/controller/volume/persistentvolume/pv_controller.go
     /// `checkVolumeSatisfyClaim`.
     #[must_use]
     pub fn mismatch(&self, claim: &PersistentVolumeClaim) -> Option<String> {
-        let (own, wanted) = (&self.spec, &claim.spec);
+        let (spec, request) = (&self.spec, &claim.spec);
         let mode = |mode: &Str| *mode == "Block";
-        let why = if self.metadata.is_terminating() {
+        let detail = if self.metadata.is_terminating() {
             return Some(format!("the volume is marked for deletion \"{}\"", self.metadata.name));
-        } else if size(&own.capacity) < size(&wanted.resources.requests) {
+        } else if storage_size(&spec.capacity) < storage_size(&request.resources.requests) {
             "requested PV is too small"
         } else if self.class() != claim.class() {
             "storageClassName does not match"
-        } else if attributes(&self.metadata) != attributes(&claim.metadata) {
+        } else if attributes_class(&self.metadata) != attributes_class(&claim.metadata) {
             "volumeAttributesClassName does not match"
-        } else if mode(&own.volume_mode) != mode(&wanted.volume_mode) {
+        } else if mode(&spec.volume_mode) != mode(&request.volume_mode) {
             "incompatible volumeMode"
-        } else if !self.has_modes_of(claim) {
+        } else if !self.has_access_modes_for(claim) {
             "incompatible accessMode"
         } else {
             return None;
         };
-        Some(why.to_owned())
+        Some(detail.to_owned())
     }
 
-    /// Its access modes, as bits.
-    fn modes(&self) -> u8 {
-        let has = |(place, mode): (usize, &&str)| {
-            u8::from(self.spec.access_modes.iter().any(|own| *own == *mode)) << place
+    fn access_mode_bits(&self) -> u8 {
+        let has = |(index, mode): (usize, &&str)| {
+            u8::from(self.spec.access_modes.iter().any(|name| *name == *mode)) << index
         };
-        MODES.iter().enumerate().map(has).sum()
+        ACCESS_MODES.iter().enumerate().map(has).sum()
     }
 
-    /// Whether it can be mounted in every way that the claim asks for.
-    fn has_modes_of(&self, claim: &PersistentVolumeClaim) -> bool {
+    fn has_access_modes_for(&self, claim: &PersistentVolumeClaim) -> bool {
         claim.spec.access_modes.iter().all(|mode| self.spec.access_modes.contains(mode))
     }
 
-    /// Whether it is large enough for the claim, and of the kind that it asks for.
-    fn suits(&self, claim: &PersistentVolumeClaim) -> bool {
-        let (own, wanted) = (&self.spec, &claim.spec);
+    /// Checks the size, the volume mode and the attributes class.
+    fn satisfies_size_and_mode(&self, claim: &PersistentVolumeClaim) -> bool {
+        let (spec, request) = (&self.spec, &claim.spec);
         let block = |mode: &Str| *mode == "Block";
-        block(&own.volume_mode) == block(&wanted.volume_mode)
-            && size(&own.capacity) >= size(&wanted.resources.requests)
-            && attributes(&self.metadata) == attributes(&claim.metadata)
+        block(&spec.volume_mode) == block(&request.volume_mode)
+            && storage_size(&spec.capacity) >= storage_size(&request.resources.requests)
+            && attributes_class(&self.metadata) == attributes_class(&claim.metadata)
     }
 
-    /// Whether nobody has it, and it has the class and the labels that the claim asks for.
+    /// Whether the volume is unclaimed and matches the claim's class and selector.
     fn is_eligible(&self, claim: &PersistentVolumeClaim) -> bool {
-        let wanted = &claim.spec;
+        let request = &claim.spec;
         let selected = |selector: &LabelSelector| selector.matches(&self.metadata.labels);
         self.spec.claim_ref.is_none()
             && self.class() == claim.class()
-            && wanted.selector.as_ref().is_none_or(selected)
+            && request.selector.as_ref().is_none_or(selected)
     }
 
-    /// Whether the scheduler could give it to a claim that waits for its pod. One that is kept for the
-    /// claim need not even have its access modes.
+    /// Whether the scheduler can bind the volume to a `WaitForFirstConsumer` claim. Access modes are not
+    /// checked for a reserved volume.
     ///
     /// Source: kubernetes/component-helpers:storage/volume/pv_helpers.go `FindMatchingVolume`.
     #[must_use]
     pub fn is_for_waiting(&self, claim: &PersistentVolumeClaim) -> bool {
-        let is_kept = self.is_kept_for(claim);
-        let is_free = || self.status.phase == AVAILABLE && self.has_modes_of(claim);
-        // Most volumes belong to others: that is looked at first.
-        (is_kept || self.spec.claim_ref.is_none())
+        let is_reserved = self.is_kept_for(claim);
+        let is_free = || self.status.phase == AVAILABLE && self.has_access_modes_for(claim);
+        // Most volumes belong to other claims, so check that first.
+        (is_reserved || self.spec.claim_ref.is_none())
             && self.class() == claim.class()
             && !self.metadata.is_terminating()
-            && (is_kept || is_free() && self.is_eligible(claim))
-            && self.suits(claim)
+            && (is_reserved || is_free() && self.is_eligible(claim))
+            && self.satisfies_size_and_mode(claim)
     }
 
-    /// Whether a machine can reach it.
+    /// Whether a node can access the volume.
     #[must_use]
     pub fn is_near(&self, node: &str, labels: &Labels) -> bool {
-        let affinity = self.spec.node_affinity.as_ref().and_then(|own| own.required.as_ref());
+        let affinity =
+            self.spec.node_affinity.as_ref().and_then(|affinity| affinity.required.as_ref());
         affinity.is_none_or(|required| required.matches(node, labels))
     }
 
-    /// Whether the volume could be given to `claim`. One that is kept for it needs neither its class
-    /// nor its labels.
+    /// Whether the volume can be bound to `claim`. Class and labels are not checked for a reserved volume.
     ///
-    /// Whether another one has it already is for [`match_volumes`] to say.
+    /// [`match_volumes`] resolves conflicts between claims.
     /// Source: kubernetes/component-helpers:storage/volume/pv_helpers.go `FindMatchingVolume`.
     #[must_use]
     pub fn fits(&self, claim: &PersistentVolumeClaim) -> bool {
-        let wanted = &claim.spec.volume_name;
-        if !wanted.is_empty() {
-            return *wanted == self.metadata.name;
+        let name = &claim.spec.volume_name;
+        if !name.is_empty() {
+            return *name == self.metadata.name;
         }
-        let is_chosen = || self.is_kept_for(claim) || self.is_eligible(claim);
-        self.suits(claim) && self.has_modes_of(claim) && is_chosen()
+        let is_candidate = || self.is_kept_for(claim) || self.is_eligible(claim);
+        self.satisfies_size_and_mode(claim) && self.has_access_modes_for(claim) && is_candidate()
     }
 }
 
 impl Describe for PersistentVolume {
-    const FACTS: Facts = facts!(
+    const FACTS: KindMetadata = facts!(
         PersistentVolume,
         "persistentvolumes",
         ["pv"],
@@ -348,27 +349,29 @@ impl Describe for PersistentVolume {
     );
     const COLUMNS: &'static [Column<Self>] = &[
         Column::NAME,
-        Column::new("Capacity", |it, _| {
-            it.spec.capacity.get(STORAGE).map_or_else(|| "0".to_owned(), ToString::to_string)
+        Column::new("Capacity", |pv, _| {
+            pv.spec.capacity.get(STORAGE).map_or_else(|| "0".to_owned(), ToString::to_string)
         }),
-        Column::new("Access Modes", |it, _| printer_columns::access(&it.spec.access_modes)),
-        Column::new("Reclaim Policy", |it, _| it.spec.persistent_volume_reclaim_policy.to_string()),
-        Column::new("Status", |it, _| {
-            let leaving = it.metadata.is_terminating();
-            (if leaving { "Terminating" } else { &it.status.phase }).to_owned()
+        Column::new("Access Modes", |pv, _| {
+            printer_columns::format_access_modes(&pv.spec.access_modes)
         }),
-        Column::new("Claim", |it, _| it.claim().map(|key| key.to_string()).unwrap_or_default()),
-        Column::new("StorageClass", |it, _| it.class().to_owned()),
-        Column::new("VolumeAttributesClass", |it, _| {
-            let name = it.metadata.rest.at("/spec/volumeAttributesClassName");
+        Column::new("Reclaim Policy", |pv, _| pv.spec.persistent_volume_reclaim_policy.to_string()),
+        Column::new("Status", |pv, _| {
+            let terminating = pv.metadata.is_terminating();
+            (if terminating { "Terminating" } else { &pv.status.phase }).to_owned()
+        }),
+        Column::new("Claim", |pv, _| pv.claim().map(|key| key.to_string()).unwrap_or_default()),
+        Column::new("StorageClass", |pv, _| pv.class().to_owned()),
+        Column::new("VolumeAttributesClass", |pv, _| {
+            let name = pv.metadata.rest.at("/spec/volumeAttributesClassName");
             name.and_then(Value::as_str).unwrap_or("<unset>").to_owned()
         }),
-        Column::new("Reason", |it, _| {
-            let reason = it.metadata.rest.at("/status/reason");
+        Column::new("Reason", |pv, _| {
+            let reason = pv.metadata.rest.at("/status/reason");
             reason.and_then(Value::as_str).unwrap_or_default().to_owned()
         }),
         Column::AGE,
-        Column::wide("VolumeMode", |it, _| printer_columns::or_unset(&it.spec.volume_mode)),
+        Column::wide("VolumeMode", |pv, _| printer_columns::or_unset(&pv.spec.volume_mode)),
     ];
 
     /// Source: kubernetes/kubernetes:pkg/apis/core/v1/defaults.go `SetDefaults_PersistentVolume`.
@@ -405,11 +408,11 @@ impl Describe for PersistentVolume {
             errors.push(FieldError::required("spec.capacity", ""));
         }
         if self.spec.local.is_some() && self.spec.node_affinity.is_none() {
-            let why = "Local volume requires node affinity";
-            errors.push(FieldError::required("spec.nodeAffinity", why));
+            let detail = "Local volume requires node affinity";
+            errors.push(FieldError::required("spec.nodeAffinity", detail));
         }
         if let Some(required) =
-            self.spec.node_affinity.as_ref().and_then(|own| own.required.as_ref())
+            self.spec.node_affinity.as_ref().and_then(|affinity| affinity.required.as_ref())
         {
             validation::affinity::check_node_selector(
                 required,
@@ -419,19 +422,19 @@ impl Describe for PersistentVolume {
         }
     }
 
-    /// What it is stays; whose it is changes. Its source is looked at with the other sources.
+    /// The volume mode and node affinity are immutable. The volume source is validated separately.
     ///
     /// Source: kubernetes/kubernetes:pkg/apis/core/validation/validation.go,
     /// `ValidatePersistentVolumeUpdate`.
     fn check_update(&self, stored: &Self, errors: &mut Vec<FieldError>) {
-        let (own, before) = (&self.spec, &stored.spec);
-        let why = "field is immutable";
-        if own.volume_mode != before.volume_mode {
-            errors.push(FieldError::invalid_text("volumeMode", &own.volume_mode, why));
+        let (spec, before) = (&self.spec, &stored.spec);
+        let detail = "field is immutable";
+        if spec.volume_mode != before.volume_mode {
+            errors.push(FieldError::invalid_text("volumeMode", &spec.volume_mode, detail));
         }
-        if before.node_affinity.is_some() && own.node_affinity != before.node_affinity {
-            let shown = serde_json::to_string(&own.node_affinity).unwrap_or_default();
-            errors.push(FieldError::invalid("nodeAffinity", shown, why));
+        if before.node_affinity.is_some() && spec.node_affinity != before.node_affinity {
+            let json = serde_json::to_string(&spec.node_affinity).unwrap_or_default();
+            errors.push(FieldError::invalid("nodeAffinity", json, detail));
         }
     }
 

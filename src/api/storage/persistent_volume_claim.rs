@@ -6,7 +6,7 @@ use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
 use crate::api::kind_behavior::Describe;
-use crate::api::kind_metadata::{Facts, facts};
+use crate::api::kind_metadata::{KindMetadata, facts};
 use crate::api::labels::LabelSelector;
 use crate::api::meta::{ObjectMeta, Str};
 use crate::api::persistent_volume::{BOUND, PENDING};
@@ -15,62 +15,63 @@ use crate::api::printer_columns::{self, Column};
 use crate::api::quantity::ResourceList;
 use crate::api::validation::FieldError;
 
-/// What is asked for.
+#[doc(hidden)]
+pub use crate::aliases::storage_persistent_volume_claim::*;
+
 const STORAGE: Str = arcstr::literal!("storage");
 
-/// The node that the scheduler has chosen for the first pod of a claim: the volume is to be there.
+/// The annotation with the node that the scheduler selected for provisioning a claim's volume.
 pub const SELECTED_NODE: Str = arcstr::literal!("volume.kubernetes.io/selected-node");
-/// Who is to make the volume of a claim.
+/// The annotation that names the provisioner of a claim.
 pub const PROVISIONER: Str = arcstr::literal!("volume.kubernetes.io/storage-provisioner");
-/// The annotation that named the class of a claim or volume before `storageClassName` did. Where both are
-/// there, the annotation counts.
-pub const OLD_CLASS: Str = arcstr::literal!("volume.beta.kubernetes.io/storage-class");
-/// The claim was bound once; it is never bound again.
+/// The legacy storage class annotation. It takes precedence over `storageClassName`.
+pub const BETA_CLASS_ANNOTATION: Str = arcstr::literal!("volume.beta.kubernetes.io/storage-class");
+/// Marks a claim whose binding has completed. Such a claim is never bound again.
 pub const BIND_COMPLETED: Str = arcstr::literal!("pv.kubernetes.io/bind-completed");
 
-/// A wish for storage that pods can mount.
+/// A request for storage that pods can mount.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
 pub struct PersistentVolumeClaim {
-    /// The name that pods carry in `claimName`.
+    /// Pods refer to the object's name in `claimName`.
     pub metadata: ObjectMeta,
-    /// What is wanted.
+    /// The desired state.
     pub spec: PersistentVolumeClaimSpec,
-    /// What it got.
+    /// The observed state.
     pub status: PersistentVolumeClaimStatus,
 }
 
-/// What a claim got.
+/// The observed state of a claim.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
 pub struct PersistentVolumeClaimStatus {
     /// `Pending`, `Bound` or `Lost`.
     #[serde(skip_serializing_if = "Str::is_empty")]
     pub phase: Str,
-    /// How the volume can be mounted.
+    /// The access modes of the bound volume.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub access_modes: Vec<Str>,
-    /// How much the volume holds.
+    /// The capacity of the bound volume.
     #[serde(skip_serializing_if = "ResourceList::is_empty")]
     pub capacity: ResourceList,
 }
 
-/// What a claim wants.
+/// The desired state of a claim.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
 pub struct PersistentVolumeClaimSpec {
     /// `ReadWriteOnce`, `ReadOnlyMany`, `ReadWriteMany`, `ReadWriteOncePod`.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub access_modes: Vec<Str>,
-    /// Which volumes, by their labels.
+    /// Selects eligible volumes by label.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub selector: Option<LabelSelector>,
-    /// How much.
+    /// The requested amount of storage.
     pub resources: ResourceRequirements,
-    /// The volume, once or where it is known.
+    /// The name of the bound or requested volume.
     #[serde(skip_serializing_if = "Str::is_empty")]
     pub volume_name: Str,
-    /// Who makes the volume. Unset: the cluster's default class; empty: nobody.
+    /// The storage class. Unset means the default class, and empty means no class.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub storage_class_name: Option<Str>,
     /// `Filesystem` or `Block`. Default: `Filesystem`.
@@ -78,22 +79,22 @@ pub struct PersistentVolumeClaimSpec {
     pub volume_mode: Str,
 }
 
-/// The class that a template of claims names, if it says anything of one.
+/// Returns the storage class of a claim template, if it sets one.
 #[must_use]
 pub fn class_of_template(template: &Value) -> Option<&str> {
     let annotations = template.pointer("/metadata/annotations");
-    let old = annotations.and_then(|own| own.get(OLD_CLASS.as_str()));
+    let old = annotations.and_then(|map| map.get(BETA_CLASS_ANNOTATION.as_str()));
     old.or_else(|| template.pointer("/spec/storageClassName"))?.as_str()
 }
 
 impl PersistentVolumeClaim {
-    /// Whether it has its volume.
+    /// Whether the claim is bound to a volume.
     #[must_use]
     pub fn is_bound(&self) -> bool {
         !self.spec.volume_name.is_empty() && self.status.phase == BOUND
     }
 
-    /// Whether its binding is complete. Its status says so a little later.
+    /// Whether binding is complete, even if the status is not updated yet.
     ///
     /// Source: kubernetes/kubernetes:pkg/scheduler/framework/plugins/volumebinding/binder.go
     /// `isPVCFullyBound`.
@@ -103,23 +104,23 @@ impl PersistentVolumeClaim {
         self.is_bound() || is_complete && !self.spec.volume_name.is_empty()
     }
 
-    /// The class; empty: none.
+    /// Returns the storage class, or an empty string.
     ///
     /// Source: kubernetes/kubernetes:pkg/apis/core/v1/helper/helpers.go `GetPersistentVolumeClaimClass`.
     #[must_use]
     pub fn class(&self) -> &str {
-        let old = self.metadata.annotations.get(&OLD_CLASS);
+        let old = self.metadata.annotations.get(&BETA_CLASS_ANNOTATION);
         old.or(self.spec.storage_class_name.as_ref()).map_or("", Str::as_str)
     }
 
-    /// Whether it says anything of its class; else it gets the cluster's default one.
+    /// Whether the claim sets a storage class. If not, it gets the default class.
     #[must_use]
     pub fn names_class(&self) -> bool {
         self.spec.storage_class_name.is_some()
-            || self.metadata.annotations.get(&OLD_CLASS).is_some()
+            || self.metadata.annotations.get(&BETA_CLASS_ANNOTATION).is_some()
     }
 
-    /// Whether machines can share it: any mode but those of one machine.
+    /// Whether an access mode allows mounting on several nodes.
     #[must_use]
     pub fn is_shared(&self) -> bool {
         self.spec.access_modes.iter().any(|mode| mode.ends_with("Many"))
@@ -127,7 +128,7 @@ impl PersistentVolumeClaim {
 }
 
 impl Describe for PersistentVolumeClaim {
-    const FACTS: Facts = facts!(
+    const FACTS: KindMetadata = facts!(
         PersistentVolumeClaim,
         "persistentvolumeclaims",
         ["pvc"],
@@ -139,27 +140,27 @@ impl Describe for PersistentVolumeClaim {
     );
     const COLUMNS: &'static [Column<Self>] = &[
         Column::NAME,
-        Column::new("Status", |it, _| {
-            let leaving = it.metadata.is_terminating();
-            (if leaving { "Terminating" } else { &it.status.phase }).to_owned()
+        Column::new("Status", |pvc, _| {
+            let terminating = pvc.metadata.is_terminating();
+            (if terminating { "Terminating" } else { &pvc.status.phase }).to_owned()
         }),
-        Column::new("Volume", |it, _| it.spec.volume_name.to_string()),
-        Column::new("Capacity", |it, _| match it.status.capacity.get(&STORAGE) {
-            _ if it.spec.volume_name.is_empty() => String::new(),
+        Column::new("Volume", |pvc, _| pvc.spec.volume_name.to_string()),
+        Column::new("Capacity", |pvc, _| match pvc.status.capacity.get(&STORAGE) {
+            _ if pvc.spec.volume_name.is_empty() => String::new(),
             Some(size) => size.to_string(),
             None => "0".to_owned(),
         }),
-        Column::new("Access Modes", |it, _| match it.spec.volume_name.as_str() {
+        Column::new("Access Modes", |pvc, _| match pvc.spec.volume_name.as_str() {
             "" => String::new(),
-            _ => printer_columns::access(&it.status.access_modes),
+            _ => printer_columns::format_access_modes(&pvc.status.access_modes),
         }),
-        Column::new("StorageClass", |it, _| it.class().to_owned()),
-        Column::new("VolumeAttributesClass", |it, _| {
-            let name = it.metadata.rest.at("/spec/volumeAttributesClassName");
+        Column::new("StorageClass", |pvc, _| pvc.class().to_owned()),
+        Column::new("VolumeAttributesClass", |pvc, _| {
+            let name = pvc.metadata.rest.at("/spec/volumeAttributesClassName");
             name.and_then(Value::as_str).unwrap_or("<unset>").to_owned()
         }),
         Column::AGE,
-        Column::wide("VolumeMode", |it, _| printer_columns::or_unset(&it.spec.volume_mode)),
+        Column::wide("VolumeMode", |pvc, _| printer_columns::or_unset(&pvc.spec.volume_mode)),
     ];
 
     fn complete(this: &mut Arc<Self>) {
@@ -188,43 +189,43 @@ impl Describe for PersistentVolumeClaim {
     /// `ValidatePersistentVolumeClaimSpec`.
     fn check(&self, errors: &mut Vec<FieldError>) {
         if self.spec.access_modes.is_empty() {
-            let why = "at least 1 access mode is required";
-            errors.push(FieldError::required("spec.accessModes", why));
+            let detail = "at least 1 access mode is required";
+            errors.push(FieldError::required("spec.accessModes", detail));
         }
         if !self.spec.resources.requests.contains_key(&STORAGE) {
             errors.push(FieldError::required("spec.resources[storage]", ""));
         }
     }
 
-    /// What a claim wants is settled once it is made, but for its size, which may grow once it has a
-    /// volume.
+    /// The spec is immutable, except that a bound claim can grow.
     ///
     /// Source: the same file, `ValidatePersistentVolumeClaimUpdate`.
     fn check_update(&self, stored: &Self, errors: &mut Vec<FieldError>) {
         let size = |claim: &Self| claim.spec.resources.requests.get(&STORAGE).copied();
-        let old_class = |claim: &Self| claim.metadata.annotations.get(&OLD_CLASS).cloned();
-        // It may be replaced by the field, if that names the same class.
+        let old_class =
+            |claim: &Self| claim.metadata.annotations.get(&BETA_CLASS_ANNOTATION).cloned();
+        // The annotation may be replaced by `storageClassName` with the same value.
         if old_class(self) != old_class(stored) && self.class() != stored.class() {
-            let path = format!("metadata.annotations.{OLD_CLASS}");
+            let path = format!("metadata.annotations.{BETA_CLASS_ANNOTATION}");
             let value = old_class(self).unwrap_or_default();
             errors.push(FieldError::invalid_text(path, &value, "field is immutable"));
         }
-        let mut settled = self.spec.clone();
-        settled.resources = stored.spec.resources.clone();
+        let mut masked = self.spec.clone();
+        masked.resources = stored.spec.resources.clone();
         if stored.spec.volume_name.is_empty() {
-            settled.volume_name = Str::new();
+            masked.volume_name = Str::new();
         }
         if stored.spec.storage_class_name.is_none() {
-            settled.storage_class_name = None;
+            masked.storage_class_name = None;
         }
-        let grows = size(self) != size(stored);
-        if settled != stored.spec || grows && !stored.is_bound() {
-            let why = "spec is immutable after creation except resources.requests and \
+        let resized = size(self) != size(stored);
+        if masked != stored.spec || resized && !stored.is_bound() {
+            let detail = "spec is immutable after creation except resources.requests and \
                        volumeAttributesClassName for bound claims";
-            errors.push(FieldError::forbidden("spec", why));
-        } else if size(self).map(|own| own.nano) < size(stored).map(|own| own.nano) {
-            let why = "field can not be less than status.capacity";
-            errors.push(FieldError::forbidden("spec.resources.requests.storage", why));
+            errors.push(FieldError::forbidden("spec", detail));
+        } else if size(self).map(|amount| amount.nano) < size(stored).map(|amount| amount.nano) {
+            let detail = "field can not be less than status.capacity";
+            errors.push(FieldError::forbidden("spec.resources.requests.storage", detail));
         }
     }
 }

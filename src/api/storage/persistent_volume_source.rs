@@ -1,7 +1,7 @@
 //! Persistent volume sources: local to a node, on an external server, or a disk that attaches to
 //! one node at a time.
 //!
-//! From this alone follows what becomes of data when a pod moves or a machine dies.
+//! The source determines what happens to the data when a pod moves or a node fails.
 
 use std::sync::Arc;
 
@@ -11,66 +11,69 @@ use serde_json::Value;
 use crate::api::meta::Str;
 use crate::api::persistent_volume::PersistentVolume;
 
-/// A path of a machine.
+#[doc(hidden)]
+pub use crate::aliases::storage_persistent_volume_source::*;
+
+/// A path on the node's file system.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
 pub struct HostPathVolumeSource {
-    /// The path.
+    /// The path on the node.
     pub path: Str,
-    /// What must be there; empty: nothing is looked at.
+    /// The required type of the path. Empty means no check.
     #[serde(rename = "type", skip_serializing_if = "Str::is_empty")]
     pub kind: Str,
 }
 
-/// A disk or a path of a certain machine.
+/// A disk or directory on a specific node.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
 pub struct LocalVolumeSource {
-    /// The path.
+    /// The path on the node.
     pub path: Str,
 }
 
-/// A folder of a file server.
+/// An NFS share.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
 pub struct NfsVolumeSource {
-    /// The server.
+    /// The address of the NFS server.
     pub server: Str,
-    /// The folder.
+    /// The exported path.
     pub path: Str,
 }
 
-/// Something that a storage driver knows.
+/// A volume managed by a CSI driver.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
 pub struct CsiPersistentVolumeSource {
-    /// The driver.
+    /// The name of the driver.
     pub driver: Str,
-    /// The driver's own name for it.
+    /// The driver's ID for the volume.
     pub volume_handle: Str,
 }
 
-/// Where data lies.
+/// Where a volume's data is stored.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-pub enum Medium {
-    /// Under this path of whatever machine the pod is on.
+pub enum StorageMedium {
+    /// At this path on the node where the pod runs.
     Machine(Str),
-    /// On a server that every machine reaches.
+    /// On a file server that all nodes can reach.
     Server(Str),
-    /// On a disk that has to be attached to the machine first.
+    /// On a disk that must be attached to the node.
     Disk {
         /// The driver that attaches it.
         driver: Str,
-        /// The driver's name for it.
+        /// The driver's ID for the disk.
         handle: Str,
     },
 }
 
-/// Volumes that were part of Kubernetes: the field, where the disk is named, the driver of today, and
-/// whether it is a disk and not a server.
+/// In-tree volume sources: the source field, its ID field, the CSI driver that replaces it, and whether it is
+/// an attachable disk.
 ///
 /// Source: kubernetes/csi-translation-lib:plugins.
-const FORMER: [(&str, &str, &str, bool); 6] = [
+const IN_TREE_SOURCES: [(&str, &str, &str, bool); 6] = [
     ("awsElasticBlockStore", "volumeID", "ebs.csi.aws.com", true),
     ("azureDisk", "diskURI", "disk.csi.azure.com", true),
     ("azureFile", "shareName", "file.csi.azure.com", false),
@@ -79,60 +82,65 @@ const FORMER: [(&str, &str, &str, bool); 6] = [
     ("vsphereVolume", "volumePath", "csi.vsphere.vmware.com", true),
 ];
 
-/// What drivers of file servers have in their names.
+/// Substrings that identify the drivers of file servers.
 ///
-/// Simplified: upstream a driver says it itself, in `CSIDriver.spec.attachRequired`.
-const SERVERS: [&str; 8] = ["nfs", "efs", "file", "smb", "cifs", "cephfs", "gluster", "juicefs"];
+/// Simplified: upstream drivers declare this in `CSIDriver.spec.attachRequired`.
+const FILE_SERVER_KEYWORDS: [&str; 8] =
+    ["nfs", "efs", "file", "smb", "cifs", "cephfs", "gluster", "juicefs"];
 
-/// Whether what this driver provides is a server, which nothing has to be attached for.
+/// Whether a driver provides file shares, which need no attachment.
 #[must_use]
-pub fn is_server(driver: &str) -> bool {
-    SERVERS.iter().any(|word| driver.contains(word))
+pub fn is_file_server_driver(driver: &str) -> bool {
+    FILE_SERVER_KEYWORDS.iter().any(|keyword| driver.contains(keyword))
 }
 
 impl PersistentVolume {
-    /// Where its data lies.
+    /// Returns where the volume's data is stored.
     #[must_use]
-    pub fn medium(&self) -> Medium {
+    pub fn medium(&self) -> StorageMedium {
         let spec = &self.spec;
-        if let Some(own) = &spec.host_path {
-            return Medium::Machine(own.path.clone());
+        if let Some(source) = &spec.host_path {
+            return StorageMedium::Machine(source.path.clone());
         }
-        if let Some(own) = &spec.local {
-            return Medium::Machine(own.path.clone());
+        if let Some(source) = &spec.local {
+            return StorageMedium::Machine(source.path.clone());
         }
-        if let Some(own) = &spec.nfs {
-            return Medium::Server(format!("{}:{}", own.server, own.path).into());
+        if let Some(source) = &spec.nfs {
+            return StorageMedium::Server(format!("{}:{}", source.server, source.path).into());
         }
-        let named = |driver: &str, handle: &str, disk: bool| {
+        let medium_for = |driver: &str, handle: &str, disk: bool| {
             if disk {
-                return Medium::Disk { driver: driver.into(), handle: handle.into() };
+                return StorageMedium::Disk { driver: driver.into(), handle: handle.into() };
             }
-            Medium::Server(format!("{driver}:{handle}").into())
+            StorageMedium::Server(format!("{driver}:{handle}").into())
         };
-        if let Some(own) = spec.csi.as_deref() {
-            return named(&own.driver, &own.volume_handle, !is_server(&own.driver));
+        if let Some(source) = spec.csi.as_deref() {
+            return medium_for(
+                &source.driver,
+                &source.volume_handle,
+                !is_file_server_driver(&source.driver),
+            );
         }
         let rest = &self.metadata.rest;
-        let former = FORMER.iter().find_map(|(field, name, driver, disk)| {
-            let own = rest.at(&format!("/spec/{field}"))?;
-            let handle = own.get(name).and_then(Value::as_str).unwrap_or_default();
-            Some(named(driver, handle, *disk))
+        let in_tree = IN_TREE_SOURCES.iter().find_map(|(field, name, driver, disk)| {
+            let source = rest.at(&format!("/spec/{field}"))?;
+            let handle = source.get(name).and_then(Value::as_str).unwrap_or_default();
+            Some(medium_for(driver, handle, *disk))
         });
-        // Whatever else there is (iscsi, fc, rbd) the kubelet itself reaches over the network.
-        former.unwrap_or_else(|| Medium::Server(self.metadata.name.clone()))
+        // The kubelet connects to other sources (iscsi, fc, rbd) directly over the network.
+        in_tree.unwrap_or_else(|| StorageMedium::Server(self.metadata.name.clone()))
     }
 
-    /// The driver that attaches it, if it has to be attached.
+    /// Returns the driver that attaches the volume, if it needs attaching.
     #[must_use]
     pub fn attacher(&self) -> Option<Str> {
-        if let Medium::Disk { driver, .. } = self.medium() { Some(driver) } else { None }
+        if let StorageMedium::Disk { driver, .. } = self.medium() { Some(driver) } else { None }
     }
 }
 
-/// A source that a driver knows, to be written into a volume.
+/// Builds a CSI source for a PersistentVolume.
 #[must_use]
-pub fn csi(driver: Str, volume_handle: Str) -> Option<Arc<CsiPersistentVolumeSource>> {
+pub fn csi_source(driver: Str, volume_handle: Str) -> Option<Arc<CsiPersistentVolumeSource>> {
     Some(Arc::new(CsiPersistentVolumeSource { driver, volume_handle }))
 }
 
@@ -143,20 +151,23 @@ mod tests {
     use serde_json::json;
 
     #[test]
-    fn what_kind_of_storage_a_volume_is_follows_from_its_source() {
+    fn storage_medium_follows_from_the_volume_source() {
         let medium = |spec: Value| {
             let volume = json!({"metadata": {"name": "v"}, "spec": spec});
             let volume = Object::from_json(Kind::PersistentVolume, volume).expect("a volume");
             PersistentVolume::of(&volume).expect("a volume").medium()
         };
         let path = json!({"hostPath": {"path": "/data"}});
-        assert_eq!(medium(path), Medium::Machine("/data".into()));
+        assert_eq!(medium(path), StorageMedium::Machine("/data".into()));
         let nfs = json!({"nfs": {"server": "s", "path": "/share"}});
-        assert_eq!(medium(nfs), Medium::Server("s:/share".into()));
-        let disk = Medium::Disk { driver: "ebs.csi.aws.com".into(), handle: "vol-1".into() };
+        assert_eq!(medium(nfs), StorageMedium::Server("s:/share".into()));
+        let disk = StorageMedium::Disk { driver: "ebs.csi.aws.com".into(), handle: "vol-1".into() };
         assert_eq!(medium(json!({"awsElasticBlockStore": {"volumeID": "vol-1"}})), disk);
         let csi = |driver: &str| json!({"csi": {"driver": driver, "volumeHandle": "vol-1"}});
         assert_eq!(medium(csi("ebs.csi.aws.com")), disk);
-        assert_eq!(medium(csi("efs.csi.aws.com")), Medium::Server("efs.csi.aws.com:vol-1".into()));
+        assert_eq!(
+            medium(csi("efs.csi.aws.com")),
+            StorageMedium::Server("efs.csi.aws.com:vol-1".into())
+        );
     }
 }

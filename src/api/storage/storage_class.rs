@@ -6,33 +6,33 @@ use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value};
 
 use crate::api::kind_behavior::Describe;
-use crate::api::kind_metadata::{Facts, facts};
+use crate::api::kind_metadata::{KindMetadata, facts};
 use crate::api::labels::Labels;
 use crate::api::meta::{ObjectMeta, Str};
 use crate::api::printer_columns::Column;
 use crate::api::validation::FieldError;
-use crate::api::volume_source::is_server;
+use crate::api::volume_source::is_file_server_driver;
 
-/// The StorageClass that every new cluster here has, as clusters for learning do.
+/// The StorageClass of every new cluster, as in `kind`.
 /// Source: kubernetes-sigs/kind:pkg/build/nodeimage/const_storage.go.
 pub const DEFAULT_STORAGE_CLASS: Str = arcstr::literal!("standard");
 
-/// The annotation of the class that claims without a class get.
+/// The annotation that marks the default storage class.
 pub const IS_DEFAULT_CLASS: Str = arcstr::literal!("storageclass.kubernetes.io/is-default-class");
-/// Its older name, which still counts.
-const WAS_DEFAULT_CLASS: Str = arcstr::literal!("storageclass.beta.kubernetes.io/is-default-class");
-/// The provisioner of classes whose volumes people make.
+/// The legacy annotation, which is still honored.
+const BETA_IS_DEFAULT_CLASS: Str =
+    arcstr::literal!("storageclass.beta.kubernetes.io/is-default-class");
+/// The provisioner of classes whose volumes are created manually.
 pub const NO_PROVISIONER: &str = "kubernetes.io/no-provisioner";
-/// Makes folders on the machine of the first pod.
+/// The provisioner that creates a directory on the node of the first pod.
 pub const LOCAL_PATH: Str = arcstr::literal!("rancher.io/local-path");
-/// Makes folders that a pod finds on whatever machine it is; each machine has its own.
+/// The provisioner of `hostPath` volumes, which have separate data on each node.
 pub const HOST_PATH: Str = arcstr::literal!("k8s.io/minikube-hostpath");
 
-/// What the provisioners that were part of Kubernetes begin with.
-const FORMER_PREFIX: &str = "kubernetes.io/";
-/// Provisioners that were part of Kubernetes, and the CSI drivers that have taken over their work.
+const IN_TREE_PREFIX: &str = "kubernetes.io/";
+/// In-tree provisioners and the CSI drivers that replace them.
 /// Source: kubernetes/csi-translation-lib:translate.go `GetCSINameFromInTreeName`, plugins.
-const FORMER: [(&str, Str); 7] = [
+const MIGRATED_PROVISIONERS: [(&str, Str); 7] = [
     ("kubernetes.io/aws-ebs", arcstr::literal!("ebs.csi.aws.com")),
     ("kubernetes.io/azure-disk", arcstr::literal!("disk.csi.azure.com")),
     ("kubernetes.io/azure-file", arcstr::literal!("file.csi.azure.com")),
@@ -42,125 +42,126 @@ const FORMER: [(&str, Str); 7] = [
     ("kubernetes.io/vsphere-volume", arcstr::literal!("csi.vsphere.vmware.com")),
 ];
 
-/// Who makes volumes for claims, and how.
+/// Describes how volumes are provisioned for claims.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
 pub struct StorageClass {
-    /// The name that claims carry in `storageClassName`.
+    /// Claims refer to the object's name in `storageClassName`.
     pub metadata: ObjectMeta,
-    /// The program that makes the volumes.
+    /// The provisioner that creates the volumes.
     pub provisioner: Str,
-    /// What becomes of a volume without its claim: `Delete` or `Retain`. Default: `Delete`.
+    /// The reclaim policy of new volumes: `Delete` or `Retain`. Default: `Delete`.
     #[serde(skip_serializing_if = "Str::is_empty")]
     pub reclaim_policy: Str,
-    /// `Immediate`, or `WaitForFirstConsumer`: not before a pod needs it. Default: `Immediate`.
+    /// `Immediate` (default), or `WaitForFirstConsumer` to delay binding until a pod uses the claim.
     #[serde(skip_serializing_if = "Str::is_empty")]
     pub volume_binding_mode: Str,
     /// Whether volumes may grow.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub allow_volume_expansion: bool,
-    /// Where volumes may be made. Default: everywhere.
+    /// The topologies in which volumes can be provisioned. Default: all.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub allowed_topologies: Vec<TopologyTerm>,
 }
 
-/// One choice of places.
+/// One allowed topology.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
 pub struct TopologyTerm {
-    /// All must hold.
+    /// The requirements, all of which must match.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub match_label_expressions: Vec<TopologyRequirement>,
 }
 
-/// A label of a machine, with the values that it may have.
+/// A node label and its allowed values.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
 pub struct TopologyRequirement {
-    /// The label.
+    /// The label key.
     pub key: Str,
-    /// Its values.
+    /// The allowed values.
     pub values: Vec<Str>,
 }
 
 impl StorageClass {
-    /// Whether claims without a class get this one.
+    /// Whether this is a default storage class.
     ///
     /// Source: kubernetes/kubernetes:pkg/volume/util/storageclass.go `IsDefaultAnnotation`.
     #[must_use]
     pub fn is_default(&self) -> bool {
-        let all = &self.metadata.annotations;
-        [IS_DEFAULT_CLASS, WAS_DEFAULT_CLASS]
+        let annotations = &self.metadata.annotations;
+        [IS_DEFAULT_CLASS, BETA_IS_DEFAULT_CLASS]
             .iter()
-            .any(|own| all.get(own).is_some_and(|it| it == "true"))
+            .any(|key| annotations.get(key).is_some_and(|value| value == "true"))
     }
 
-    /// Whether a claim waits for its first pod.
+    /// Whether the binding mode is `WaitForFirstConsumer`.
     #[must_use]
     pub fn waits(&self) -> bool {
         self.volume_binding_mode == "WaitForFirstConsumer"
     }
 
-    /// Whether anybody makes volumes of it.
+    /// Whether the class supports dynamic provisioning.
     #[must_use]
     pub fn provisions(&self) -> bool {
         !self.provisioner.is_empty() && self.provisioner != NO_PROVISIONER
     }
 
-    /// The program that really makes the volumes: `provisioner`, or the CSI driver that has taken over its
-    /// work.
+    /// Returns `provisioner`, or the CSI driver that it was migrated to.
     #[must_use]
     pub fn driver(&self) -> Str {
-        let former = FORMER.into_iter().find(|(name, _)| self.provisioner == *name);
-        former.map_or_else(|| self.provisioner.clone(), |(_, driver)| driver)
+        let migrated =
+            MIGRATED_PROVISIONERS.into_iter().find(|(name, _)| self.provisioner == *name);
+        migrated.map_or_else(|| self.provisioner.clone(), |(_, driver)| driver)
     }
 
-    /// Whether its provisioner was part of Kubernetes and nothing has taken over its work.
+    /// Whether the provisioner is an in-tree plugin without a CSI replacement.
     #[must_use]
     pub fn is_gone(&self) -> bool {
-        self.driver().starts_with(FORMER_PREFIX)
+        self.driver().starts_with(IN_TREE_PREFIX)
     }
 
-    /// Whether a CSI driver makes the volumes. No name of one has a slash; those of other programs do.
+    /// Whether the provisioner is a CSI driver. Unlike other provisioner names, these have no slash.
     /// Source: kubernetes/kubernetes:pkg/apis/core/validation/validation.go `ValidateCSIDriverName`.
     #[must_use]
     pub fn has_csi_driver(&self) -> bool {
         !self.driver().contains('/')
     }
 
-    /// What the provisioner is told; nobody here reads it.
+    /// Returns the provisioner parameters, which are not simulated.
     fn parameters(&self) -> Option<&Map<String, Value>> {
-        let own = self.metadata.rest.get("parameters").and_then(Value::as_object);
-        own.filter(|own| !own.is_empty())
+        let params = self.metadata.rest.get("parameters").and_then(Value::as_object);
+        params.filter(|params| !params.is_empty())
     }
 
-    /// Whether its volumes lie on the machines of the cluster.
+    /// Whether the volumes are stored on the cluster's nodes.
     #[must_use]
     pub fn is_on_machines(&self) -> bool {
         self.provisioner == LOCAL_PATH || self.provisioner == HOST_PATH
     }
 
-    /// Whether its volumes belong to a zone: disks do, servers do not.
+    /// Whether the volumes are zonal. Disks are, and file shares are not.
     #[must_use]
     pub fn is_zonal(&self) -> bool {
-        self.has_csi_driver() && !is_server(&self.driver())
+        self.has_csi_driver() && !is_file_server_driver(&self.driver())
     }
 
-    /// Whether a volume for a machine with these labels may be made.
+    /// Whether a volume can be provisioned for a node with these labels.
     ///
     /// Source: kubernetes/component-helpers:storage/volume/helpers.go,
     /// `MatchTopologySelectorTerms`.
     #[must_use]
     pub fn allows(&self, labels: &Labels) -> bool {
-        let holds = |own: &TopologyRequirement| {
-            labels.get(&own.key).is_some_and(|value| own.values.contains(value))
+        let matches = |rule: &TopologyRequirement| {
+            labels.get(&rule.key).is_some_and(|value| rule.values.contains(value))
         };
         let terms = &self.allowed_topologies;
-        terms.is_empty() || terms.iter().any(|term| term.match_label_expressions.iter().all(holds))
+        terms.is_empty()
+            || terms.iter().any(|term| term.match_label_expressions.iter().all(matches))
     }
 }
 
-/// The class that claims without a class get: of several the youngest.
+/// Returns the default storage class, or the newest if there are several.
 ///
 /// Source: kubernetes/kubernetes:pkg/volume/util/storageclass.go `GetDefaultClass`.
 pub fn default_class<'c>(
@@ -172,13 +173,12 @@ pub fn default_class<'c>(
     })
 }
 
-/// What was stated, or else what holds then.
-fn or(stated: &str, otherwise: &str) -> String {
-    (if stated.is_empty() { otherwise } else { stated }).to_owned()
+fn or_default(value: &str, default: &str) -> String {
+    (if value.is_empty() { default } else { value }).to_owned()
 }
 
 impl Describe for StorageClass {
-    const FACTS: Facts = facts!(
+    const FACTS: KindMetadata = facts!(
         StorageClass,
         "storageclasses",
         ["sc"],
@@ -189,26 +189,28 @@ impl Describe for StorageClass {
         Simulated
     );
     const COLUMNS: &'static [Column<Self>] = &[
-        Column::new("Name", |it, _| {
-            let word = if it.is_default() { " (default)" } else { "" };
-            format!("{}{word}", it.metadata.name)
+        Column::new("Name", |class, _| {
+            let suffix = if class.is_default() { " (default)" } else { "" };
+            format!("{}{suffix}", class.metadata.name)
         }),
-        Column::new("Provisioner", |it, _| it.provisioner.to_string()),
-        Column::new("ReclaimPolicy", |it, _| or(&it.reclaim_policy, "Delete")),
-        Column::new("VolumeBindingMode", |it, _| or(&it.volume_binding_mode, "Immediate")),
-        Column::new("AllowVolumeExpansion", |it, _| it.allow_volume_expansion.to_string()),
+        Column::new("Provisioner", |class, _| class.provisioner.to_string()),
+        Column::new("ReclaimPolicy", |class, _| or_default(&class.reclaim_policy, "Delete")),
+        Column::new("VolumeBindingMode", |class, _| {
+            or_default(&class.volume_binding_mode, "Immediate")
+        }),
+        Column::new("AllowVolumeExpansion", |class, _| class.allow_volume_expansion.to_string()),
         Column::AGE,
     ];
 
     /// Source: kubernetes/kubernetes:pkg/apis/storage/v1/defaults.go.
     fn complete(this: &mut Arc<Self>) {
         if this.reclaim_policy.is_empty() || this.volume_binding_mode.is_empty() {
-            let own = Arc::make_mut(this);
-            if own.reclaim_policy.is_empty() {
-                own.reclaim_policy = arcstr::literal!("Delete");
+            let class = Arc::make_mut(this);
+            if class.reclaim_policy.is_empty() {
+                class.reclaim_policy = arcstr::literal!("Delete");
             }
-            if own.volume_binding_mode.is_empty() {
-                own.volume_binding_mode = arcstr::literal!("Immediate");
+            if class.volume_binding_mode.is_empty() {
+                class.volume_binding_mode = arcstr::literal!("Immediate");
             }
         }
     }
@@ -218,30 +220,30 @@ impl Describe for StorageClass {
         if self.provisioner.is_empty() {
             errors.push(FieldError::required("provisioner", ""));
         }
-        for (field, value, known) in [
+        for (field, value, allowed) in [
             ("reclaimPolicy", &self.reclaim_policy, ["Delete", "Retain"]),
             ("volumeBindingMode", &self.volume_binding_mode, ["Immediate", "WaitForFirstConsumer"]),
         ] {
-            if !value.is_empty() && !known.contains(&value.as_str()) {
-                errors.push(FieldError::not_supported(field, value, &known));
+            if !value.is_empty() && !allowed.contains(&value.as_str()) {
+                errors.push(FieldError::not_supported(field, value, &allowed));
             }
         }
     }
 
     fn check_update(&self, stored: &Self, errors: &mut Vec<FieldError>) {
-        let settled = [
+        let immutable = [
             ("parameters", self.parameters() != stored.parameters()),
             ("provisioner", self.provisioner != stored.provisioner),
             ("reclaimPolicy", self.reclaim_policy != stored.reclaim_policy),
         ];
-        for (field, _) in settled.into_iter().filter(|(_, changed)| *changed) {
-            let why = format!("updates to {field} are forbidden.");
-            errors.push(FieldError::forbidden(field, &why));
+        for (field, _) in immutable.into_iter().filter(|(_, changed)| *changed) {
+            let detail = format!("updates to {field} are forbidden.");
+            errors.push(FieldError::forbidden(field, &detail));
         }
         let mode = &self.volume_binding_mode;
         if *mode != stored.volume_binding_mode {
-            let why = "field is immutable";
-            errors.push(FieldError::invalid_text("volumeBindingMode", mode, why));
+            let detail = "field is immutable";
+            errors.push(FieldError::invalid_text("volumeBindingMode", mode, detail));
         }
     }
 }
@@ -251,7 +253,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_class_has_known_words_and_keeps_them() {
+    fn rejects_unsupported_values_and_immutable_field_changes() {
         use crate::api::{Kind, Object, validation};
         let class = |field: &str, value: Value| {
             let mut json = serde_json::json!({
@@ -261,8 +263,8 @@ mod tests {
             json[field] = value;
             Object::from_json(Kind::StorageClass, json).expect("a class")
         };
-        let usual = class("provisioner", "d.example".into());
-        for (field, value, wrong, changed) in [
+        let original = class("provisioner", "d.example".into());
+        for (field, value, create_error, update_error) in [
             (
                 "reclaimPolicy",
                 "Recycle".into(),
@@ -284,18 +286,25 @@ mod tests {
             ),
         ] {
             let other = class(field, value);
-            let told = |errors: Vec<FieldError>| {
+            let join = |errors: Vec<FieldError>| {
                 errors.iter().map(ToString::to_string).collect::<Vec<_>>().join("; ")
             };
-            let wrong = if wrong.is_empty() { String::new() } else { format!("{field}: {wrong}") };
-            assert_eq!(told(validation::create(&other)), wrong);
-            assert_eq!(told(validation::update(&other, &usual)), format!("{field}: {changed}"));
-            assert_eq!(told(validation::update(&usual, &usual)), "");
+            let create_error = if create_error.is_empty() {
+                String::new()
+            } else {
+                format!("{field}: {create_error}")
+            };
+            assert_eq!(join(validation::validate_create(&other)), create_error);
+            assert_eq!(
+                join(validation::validate_update(&other, &original)),
+                format!("{field}: {update_error}")
+            );
+            assert_eq!(join(validation::validate_update(&original, &original)), "");
         }
     }
 
     #[test]
-    fn the_youngest_default_counts_and_places_are_kept() {
+    fn newest_default_wins_and_allowed_topologies_apply() {
         let class = |name: &str, seconds: u64, default: bool| {
             let metadata = ObjectMeta::named("", name);
             let mut class = StorageClass { metadata, ..StorageClass::default() };
@@ -307,13 +316,16 @@ mod tests {
             }
             Arc::new(class)
         };
-        let all = [class("old", 1, true), class("new", 2, true), class("other", 3, false)];
-        assert_eq!(default_class(all.iter()).map(|own| own.metadata.name.as_str()), Some("new"));
+        let classes = [class("old", 1, true), class("new", 2, true), class("other", 3, false)];
+        assert_eq!(
+            default_class(classes.iter()).map(|class| class.metadata.name.as_str()),
+            Some("new")
+        );
         let zone = TopologyRequirement { key: "zone".into(), values: vec!["a".into()] };
         let terms = vec![TopologyTerm { match_label_expressions: vec![zone] }];
-        let bound = StorageClass { allowed_topologies: terms, ..StorageClass::default() };
+        let zonal = StorageClass { allowed_topologies: terms, ..StorageClass::default() };
         let labels = |value: &str| Labels::default().with("zone", value);
-        assert!(bound.allows(&labels("a")) && !bound.allows(&labels("b")));
-        assert!(!bound.allows(&Labels::default()));
+        assert!(zonal.allows(&labels("a")) && !zonal.allows(&labels("b")));
+        assert!(!zonal.allows(&Labels::default()));
     }
 }

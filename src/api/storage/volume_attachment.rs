@@ -4,63 +4,66 @@
 use serde::{Deserialize, Serialize};
 
 use crate::api::kind_behavior::Describe;
-use crate::api::kind_metadata::{Facts, facts};
+use crate::api::kind_metadata::{KindMetadata, facts};
 use crate::api::meta::{ObjectMeta, Str};
 use crate::api::printer_columns::Column;
 use crate::api::validation::FieldError;
 
-/// A disk is to be attached to a machine, or is.
+#[doc(hidden)]
+pub use crate::aliases::storage_volume_attachment::*;
+
+/// The requested or completed attachment of a volume to a node.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
 pub struct VolumeAttachment {
-    /// Its name, which follows from disk, driver and machine.
+    /// The name is derived from the volume and the node.
     pub metadata: ObjectMeta,
-    /// What is to be attached where.
+    /// The desired state.
     pub spec: VolumeAttachmentSpec,
-    /// Whether it is.
+    /// The observed state.
     pub status: VolumeAttachmentStatus,
 }
 
-/// What is to be attached where.
+/// The volume to attach and the target node.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
 pub struct VolumeAttachmentSpec {
-    /// The driver that does it.
+    /// The driver that attaches the volume.
     pub attacher: Str,
-    /// The machine.
+    /// The node to attach the volume to.
     pub node_name: Str,
-    /// The disk.
+    /// The volume to attach.
     pub source: VolumeAttachmentSource,
 }
 
-/// A disk.
+/// The volume of an attachment.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
 pub struct VolumeAttachmentSource {
-    /// Its PersistentVolume.
+    /// The name of the PersistentVolume.
     #[serde(skip_serializing_if = "Str::is_empty")]
     pub persistent_volume_name: Str,
 }
 
-/// Whether a disk is attached.
+/// The observed state of an attachment.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
 pub struct VolumeAttachmentStatus {
-    /// Whether it is.
+    /// Whether the volume is attached.
     pub attached: bool,
 }
 
-/// The name of the attachment of a volume to a machine.
+/// Returns the name of the VolumeAttachment for a volume and node.
 ///
-/// Simplified: upstream takes a hash of the driver's handle, the driver and the machine.
+/// Simplified: upstream hashes the volume handle, the driver and the node name.
 /// Source: kubernetes/kubernetes:pkg/volume/csi/csi_attacher.go `getAttachmentName`.
 #[must_use]
-pub fn name_of(volume: &str, node: &str) -> Str {
+pub fn attachment_name(volume: &str, node: &str) -> Str {
     format!("csi-{volume}-{node}").into()
 }
 
 impl Describe for VolumeAttachment {
-    const FACTS: Facts = facts!(
+    const FACTS: KindMetadata = facts!(
         VolumeAttachment,
         "volumeattachments",
         [],
@@ -72,10 +75,12 @@ impl Describe for VolumeAttachment {
     );
     const COLUMNS: &'static [Column<Self>] = &[
         Column::NAME,
-        Column::new("Attacher", |it, _| it.spec.attacher.to_string()),
-        Column::new("PV", |it, _| it.spec.source.persistent_volume_name.to_string()),
-        Column::new("Node", |it, _| it.spec.node_name.to_string()),
-        Column::new("Attached", |it, _| it.status.attached.to_string()),
+        Column::new("Attacher", |attachment, _| attachment.spec.attacher.to_string()),
+        Column::new("PV", |attachment, _| {
+            attachment.spec.source.persistent_volume_name.to_string()
+        }),
+        Column::new("Node", |attachment, _| attachment.spec.node_name.to_string()),
+        Column::new("Attached", |attachment, _| attachment.status.attached.to_string()),
         Column::AGE,
     ];
 
@@ -91,61 +96,60 @@ impl Describe for VolumeAttachment {
     /// `validateVolumeAttachmentSpec`.
     fn check(&self, errors: &mut Vec<FieldError>) {
         let VolumeAttachmentSpec { attacher, node_name, source } = &self.spec;
-        let named = [("spec.attacher", attacher), ("spec.nodeName", node_name)];
-        for (path, _) in named.into_iter().filter(|(_, name)| name.is_empty()) {
+        let required = [("spec.attacher", attacher), ("spec.nodeName", node_name)];
+        for (path, _) in required.into_iter().filter(|(_, name)| name.is_empty()) {
             errors.push(FieldError::required(path, ""));
         }
         let is_inline = self.metadata.rest.at("/spec/source/inlineVolumeSpec").is_some();
         if is_inline != source.persistent_volume_name.is_empty() {
-            let why = "must specify exactly one of inlineVolumeSpec and persistentVolumeName";
-            errors.push(FieldError::required("spec.source", why));
+            let detail = "must specify exactly one of inlineVolumeSpec and persistentVolumeName";
+            errors.push(FieldError::required("spec.source", detail));
         }
     }
 }
 
-/// What the storage drivers of a machine say of it.
+/// Information about the CSI drivers on a node.
 ///
-/// Simplified: only those that somebody writes are there; a kubelet makes none. Without one, as many
-/// disks as one likes can be attached.
+/// Simplified: kubelets do not create these objects. A node without one has no attach limit.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
 pub struct CSINode {
-    /// Its name is that of the machine.
+    /// The name is that of the node.
     pub metadata: ObjectMeta,
-    /// What the drivers say.
+    /// The drivers installed on the node.
     pub spec: CSINodeSpec,
 }
 
-/// What the drivers of a machine say.
+/// The CSI drivers installed on a node.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
 pub struct CSINodeSpec {
-    /// One for each driver.
+    /// One entry for each driver.
     pub drivers: Vec<CSINodeDriver>,
 }
 
-/// What one driver says of a machine.
+/// A CSI driver installed on a node.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
 pub struct CSINodeDriver {
-    /// The driver.
+    /// The name of the driver.
     pub name: Str,
-    /// How much of it the machine bears.
+    /// The driver's volume limit on the node.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub allocatable: Option<VolumeNodeResources>,
 }
 
-/// How much a machine bears.
+/// The volume limit of a driver on a node.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
 pub struct VolumeNodeResources {
-    /// The most disks. Default: no bound.
+    /// The maximum number of volumes. Default: unlimited.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub count: Option<u32>,
 }
 
 impl Describe for CSINode {
-    const FACTS: Facts = facts!(
+    const FACTS: KindMetadata = facts!(
         CSINode,
         "csinodes",
         [],
@@ -157,18 +161,18 @@ impl Describe for CSINode {
     );
     const COLUMNS: &'static [Column<Self>] = &[
         Column::NAME,
-        Column::new("Drivers", |it, _| it.spec.drivers.len().to_string()),
+        Column::new("Drivers", |node, _| node.spec.drivers.len().to_string()),
         Column::AGE,
     ];
 
     /// Source: kubernetes/kubernetes:pkg/apis/storage/validation/validation.go `validateCSINodeDriver`.
     fn check(&self, errors: &mut Vec<FieldError>) {
         let drivers = &self.spec.drivers;
-        for (place, driver) in drivers.iter().enumerate() {
-            let path = format!("spec.drivers[{place}].name");
+        for (index, driver) in drivers.iter().enumerate() {
+            let path = format!("spec.drivers[{index}].name");
             if driver.name.is_empty() {
                 errors.push(FieldError::required(path, ""));
-            } else if drivers[..place].iter().any(|other| other.name == driver.name) {
+            } else if drivers[..index].iter().any(|other| other.name == driver.name) {
                 errors.push(FieldError::duplicate(path, &driver.name));
             }
         }

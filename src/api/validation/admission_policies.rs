@@ -5,122 +5,128 @@
 
 use serde_json::Value;
 
-use crate::api::Stored;
-use crate::api::cel::{Expression, Own};
+use crate::api::Unstructured;
+use crate::api::cel::{Expression, VariableTypes};
 use crate::api::name_syntax::is_dns1123_subdomain;
 use crate::kernel::OrderedSet;
 
-use super::object_meta::{check_key, is_path_segment, no_subdomain};
-use super::webhook_configurations::{FAILURE_POLICIES, check_word};
-use super::{FieldError, items, text};
+use super::object_meta::{check_dns_subdomain, check_label_key, is_path_segment};
+use super::webhook_configurations::{FAILURE_POLICIES, check_enum};
+use super::{FieldError, indexed_items, str_field};
 
-/// Most conditions of a policy or webhook.
+/// The maximum number of match conditions of a policy or webhook.
 const CONDITIONS_MAX: usize = 64;
 
-/// What expressions can name besides what all of them can.
+/// The optional variables that a policy's expressions can use.
 #[derive(Clone, Debug, Default)]
-pub(super) struct Names {
+pub(super) struct PolicyEnvironment {
     /// Whether there is a `paramKind`.
     has_params: bool,
-    /// The policy's own variables, with their types; none where they do not count.
-    own: Option<Own>,
+    /// The types of the policy's variables, or `None` if they are not in scope.
+    variables: Option<VariableTypes>,
 }
 
-/// Of what type an expression must be.
+/// The required result type of an expression.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Wanted {
+enum ExpectedType {
     Bool,
-    /// A message; the authorizer is not asked for it.
+    /// A message expression, which cannot use the authorizer.
     Text,
-    /// What an audit annotation says, or nothing.
+    /// An audit annotation value: a string or null.
     Annotation,
     Any,
 }
 
-impl Names {
-    /// Why an expression is refused.
-    fn wrong(&self, written: &str, wanted: Wanted) -> Option<String> {
-        let failed = |why: String| Some(format!("compilation failed: {why}"));
-        let expression = match Expression::read(written) {
+impl PolicyEnvironment {
+    /// Returns the error message if an expression is invalid.
+    fn compile_error(&self, source: &str, expected: ExpectedType) -> Option<String> {
+        let failed = |detail: String| Some(format!("compilation failed: {detail}"));
+        let expression = match Expression::read(source) {
             Ok(expression) => expression,
-            Err(why) => return failed(why),
+            Err(detail) => return failed(detail),
         };
-        let mut names = vec!["namespaceObject", "object", "oldObject", "request"];
-        names.extend(self.has_params.then_some("params"));
-        names.extend(self.own.as_ref().map(|_| "variables"));
-        names.extend((wanted != Wanted::Text).then_some("authorizer"));
-        if let Some(name) = expression.undeclared(&names) {
+        let mut declared = vec!["namespaceObject", "object", "oldObject", "request"];
+        declared.extend(self.has_params.then_some("params"));
+        declared.extend(self.variables.as_ref().map(|_| "variables"));
+        declared.extend((expected != ExpectedType::Text).then_some("authorizer"));
+        if let Some(name) = expression.undeclared(&declared) {
             return failed(format!("undeclared reference to '{name}' (in container '')"));
         }
-        let none = Own::new();
-        let own = self.own.as_ref().unwrap_or(&none);
-        match expression.mismatch(own) {
-            // It is read, and no program can be made of it.
-            Some(why) if why.starts_with("program") => return Some(why),
-            Some(why) => return failed(why),
+        let empty = VariableTypes::new();
+        let variables = self.variables.as_ref().unwrap_or(&empty);
+        match expression.mismatch(variables) {
+            // The expression compiles, but program instantiation fails.
+            Some(detail) if detail.starts_with("program") => return Some(detail),
+            Some(detail) => return failed(detail),
             None => {}
         }
-        let wanted = match wanted {
-            Wanted::Bool => "bool",
-            Wanted::Text => "string",
-            Wanted::Annotation => {
+        let expected = match expected {
+            ExpectedType::Bool => "bool",
+            ExpectedType::Text => "string",
+            ExpectedType::Annotation => {
                 let other =
-                    expression.result(own).filter(|it| !["null_type", "string"].contains(it));
+                    expression.result(variables).filter(|ty| !["null_type", "string"].contains(ty));
                 return other.map(|_| "must evaluate to one of [string null_type]".to_owned());
             }
-            Wanted::Any => return None,
+            ExpectedType::Any => return None,
         };
-        let result = expression.result(own).filter(|own| *own != wanted)?;
-        Some(format!("must evaluate to {wanted} but got {result}"))
+        let result = expression.result(variables).filter(|ty| *ty != expected)?;
+        Some(format!("must evaluate to {expected} but got {result}"))
     }
 
-    fn check(&self, written: &str, wanted: Wanted, path: String, errors: &mut Vec<FieldError>) {
-        if let Some(why) = self.wrong(written, wanted) {
-            errors.push(FieldError::invalid_text(path, written, &why));
+    fn check(
+        &self,
+        source: &str,
+        expected: ExpectedType,
+        path: String,
+        errors: &mut Vec<FieldError>,
+    ) {
+        if let Some(detail) = self.compile_error(source, expected) {
+            errors.push(FieldError::invalid_text(path, source, &detail));
         }
     }
 }
 
-/// Checks the `matchConditions` of a webhook or policy; `path` is its own.
+/// Validates the `matchConditions` of the webhook or policy at `path`.
 pub(super) fn check_conditions(
-    of: &Value,
-    names: &Names,
+    parent: &Value,
+    env: &PolicyEnvironment,
     path: &str,
     errors: &mut Vec<FieldError>,
 ) {
-    // A policy's variables come after its conditions.
-    let names = Names { own: None, ..names.clone() };
+    // Match conditions cannot use the policy's variables.
+    let env = PolicyEnvironment { variables: None, ..env.clone() };
     let path = format!("{path}.matchConditions");
-    let conditions: Vec<_> = items(of.get("matchConditions")).collect();
+    let conditions: Vec<_> = indexed_items(parent.get("matchConditions")).collect();
     if conditions.len() > CONDITIONS_MAX {
         errors.push(FieldError::too_many(path.clone(), conditions.len(), CONDITIONS_MAX));
     }
-    let mut known = OrderedSet::new();
-    for (place, condition) in conditions {
-        let at = |field: &str| format!("{path}[{place}].{field}");
-        let (name, written) = (text(condition, "name"), text(condition, "expression").trim());
-        if written.is_empty() {
+    let mut unique = OrderedSet::new();
+    for (index, condition) in conditions {
+        let at = |field: &str| format!("{path}[{index}].{field}");
+        let (name, source) =
+            (str_field(condition, "name"), str_field(condition, "expression").trim());
+        if source.is_empty() {
             errors.push(FieldError::required(at("expression"), ""));
         } else {
-            names.check(written, Wanted::Bool, at("expression"), errors);
+            env.check(source, ExpectedType::Bool, at("expression"), errors);
         }
         if name.is_empty() {
             errors.push(FieldError::required(at("name"), ""));
-        } else if !known.insert(name) {
+        } else if !unique.insert(name) {
             errors.push(FieldError::duplicate(at("name"), name));
         } else {
-            check_key(name, &at("name"), errors);
+            check_label_key(name, &at("name"), errors);
         }
     }
 }
 
-/// Checks what all policies have: parameters, constraints, conditions, variables. Gives what their
-/// other expressions can name.
-fn check_common(spec: &Value, errors: &mut Vec<FieldError>) -> Names {
-    check_word(spec, "failurePolicy", &FAILURE_POLICIES, "spec", errors);
+/// Validates the fields that all policies share. Returns the environment for the remaining expressions.
+fn check_common(spec: &Value, errors: &mut Vec<FieldError>) -> PolicyEnvironment {
+    check_enum(spec, "failurePolicy", &FAILURE_POLICIES, "spec", errors);
     if let Some(parameters) = spec.get("paramKind") {
         for field in ["apiVersion", "kind"] {
-            if text(parameters, field).is_empty() {
+            if str_field(parameters, field).is_empty() {
                 errors.push(FieldError::required(format!("spec.paramKind.{field}"), ""));
             }
         }
@@ -128,124 +134,127 @@ fn check_common(spec: &Value, errors: &mut Vec<FieldError>) -> Names {
     let path = "spec.matchConstraints";
     match spec.get("matchConstraints") {
         None => errors.push(FieldError::required(path, "")),
-        Some(own) => {
-            if items(own.get("resourceRules")).next().is_none() {
+        Some(constraints) => {
+            if indexed_items(constraints.get("resourceRules")).next().is_none() {
                 errors.push(FieldError::required(format!("{path}.resourceRules"), ""));
             }
         }
     }
-    let mut names = Names { has_params: spec.get("paramKind").is_some(), own: None };
-    check_conditions(spec, &names, "spec", errors);
-    for (place, variable) in items(spec.get("variables")) {
-        let at = |field: &str| format!("spec.variables[{place}].{field}");
-        let (name, written) = (text(variable, "name"), text(variable, "expression"));
-        let fits = |own: char| own.is_ascii_alphanumeric() || own == '_';
+    let mut env =
+        PolicyEnvironment { has_params: spec.get("paramKind").is_some(), variables: None };
+    check_conditions(spec, &env, "spec", errors);
+    for (index, variable) in indexed_items(spec.get("variables")) {
+        let at = |field: &str| format!("spec.variables[{index}].{field}");
+        let (name, source) = (str_field(variable, "name"), str_field(variable, "expression"));
+        let is_ident = |ch: char| ch.is_ascii_alphanumeric() || ch == '_';
         if name.trim().is_empty() {
             errors.push(FieldError::required(at("name"), "name is not specified"));
-        } else if !name.chars().all(fits) || name.starts_with(|own: char| own.is_ascii_digit()) {
-            let why = "name is not a valid CEL identifier";
-            errors.push(FieldError::invalid_text(at("name"), name, why));
+        } else if !name.chars().all(is_ident) || name.starts_with(|ch: char| ch.is_ascii_digit()) {
+            let detail = "name is not a valid CEL identifier";
+            errors.push(FieldError::invalid_text(at("name"), name, detail));
         }
-        let known = names.own.get_or_insert_default();
-        let kind = Expression::read(written).ok().and_then(|own| own.result(known));
-        if written.trim().is_empty() {
+        let types = env.variables.get_or_insert_default();
+        let kind = Expression::read(source).ok().and_then(|expr| expr.result(types));
+        if source.trim().is_empty() {
             errors.push(FieldError::required(at("expression"), "expression is not specified"));
         } else {
-            names.check(written, Wanted::Any, at("expression"), errors);
+            env.check(source, ExpectedType::Any, at("expression"), errors);
         }
-        names.own.get_or_insert_default().insert(name.to_owned(), kind);
+        env.variables.get_or_insert_default().insert(name.to_owned(), kind);
     }
-    names
+    env
 }
 
-/// Checks a policy that may refuse.
-pub(super) fn check_admission_policy(own: &Stored, errors: &mut Vec<FieldError>) {
-    let spec = own.at("/spec").unwrap_or(&Value::Null);
-    let names = check_common(spec, errors);
-    let what = ["validations", "auditAnnotations"];
-    if what.iter().all(|field| items(spec.get(field)).next().is_none()) {
-        for field in what {
-            let why = "validations or auditAnnotations must contain at least one item";
-            errors.push(FieldError::required(format!("spec.{field}"), why));
+/// Validates a ValidatingAdmissionPolicy.
+pub(super) fn check_admission_policy(policy: &Unstructured, errors: &mut Vec<FieldError>) {
+    let spec = policy.at("/spec").unwrap_or(&Value::Null);
+    let env = check_common(spec, errors);
+    let fields = ["validations", "auditAnnotations"];
+    if fields.iter().all(|field| indexed_items(spec.get(field)).next().is_none()) {
+        for field in fields {
+            let detail = "validations or auditAnnotations must contain at least one item";
+            errors.push(FieldError::required(format!("spec.{field}"), detail));
         }
     }
-    for (place, validation) in items(spec.get("validations")) {
-        let at = |field: &str| format!("spec.validations[{place}].{field}");
-        let written = text(validation, "expression");
-        if written.trim().is_empty() {
+    for (index, validation) in indexed_items(spec.get("validations")) {
+        let at = |field: &str| format!("spec.validations[{index}].{field}");
+        let source = str_field(validation, "expression");
+        if source.trim().is_empty() {
             errors.push(FieldError::required(at("expression"), "expression is not specified"));
         } else {
-            names.check(written, Wanted::Bool, at("expression"), errors);
+            env.check(source, ExpectedType::Bool, at("expression"), errors);
         }
-        let written = text(validation, "messageExpression");
-        if !written.is_empty() && written.trim().is_empty() {
-            let why = "must be non-empty if specified";
-            errors.push(FieldError::invalid_text(at("messageExpression"), written, why));
-        } else if !written.is_empty() {
-            names.check(written, Wanted::Text, at("messageExpression"), errors);
+        let source = str_field(validation, "messageExpression");
+        if !source.is_empty() && source.trim().is_empty() {
+            let detail = "must be non-empty if specified";
+            errors.push(FieldError::invalid_text(at("messageExpression"), source, detail));
+        } else if !source.is_empty() {
+            env.check(source, ExpectedType::Text, at("messageExpression"), errors);
         }
-        let message = text(validation, "message");
+        let message = str_field(validation, "message");
         if message.trim().contains(['\n', '\r']) {
-            let why = "message must not contain line breaks";
-            errors.push(FieldError::invalid_text(at("message"), message, why));
+            let detail = "message must not contain line breaks";
+            errors.push(FieldError::invalid_text(at("message"), message, detail));
         }
-        let known = ["Forbidden", "Invalid", "RequestEntityTooLarge"];
-        let path = format!("spec.validations[{place}]");
-        check_word(validation, "reason", &known, &path, errors);
+        let allowed = ["Forbidden", "Invalid", "RequestEntityTooLarge"];
+        let path = format!("spec.validations[{index}]");
+        check_enum(validation, "reason", &allowed, &path, errors);
     }
-    for (place, annotation) in items(spec.get("auditAnnotations")) {
-        let key = format!("{}/{}", own.metadata.name, text(annotation, "key"));
-        check_key(&key, &format!("spec.auditAnnotations[{place}].key"), errors);
-        let path = format!("spec.auditAnnotations[{place}].valueExpression");
-        let written = text(annotation, "valueExpression");
-        if written.trim().is_empty() {
+    for (index, annotation) in indexed_items(spec.get("auditAnnotations")) {
+        let key = format!("{}/{}", policy.metadata.name, str_field(annotation, "key"));
+        check_label_key(&key, &format!("spec.auditAnnotations[{index}].key"), errors);
+        let path = format!("spec.auditAnnotations[{index}].valueExpression");
+        let source = str_field(annotation, "valueExpression");
+        if source.trim().is_empty() {
             errors.push(FieldError::required(path, "valueExpression is not specified"));
         } else {
-            names.check(written, Wanted::Annotation, path, errors);
+            env.check(source, ExpectedType::Annotation, path, errors);
         }
     }
 }
 
-/// Checks a policy that changes objects.
-pub(super) fn check_mutating_policy(own: &Stored, errors: &mut Vec<FieldError>) {
-    let spec = own.at("/spec").unwrap_or(&Value::Null);
-    let names = check_common(spec, errors);
-    if text(spec, "reinvocationPolicy").is_empty() {
+/// Validates a MutatingAdmissionPolicy.
+pub(super) fn check_mutating_policy(policy: &Unstructured, errors: &mut Vec<FieldError>) {
+    let spec = policy.at("/spec").unwrap_or(&Value::Null);
+    let env = check_common(spec, errors);
+    if str_field(spec, "reinvocationPolicy").is_empty() {
         errors.push(FieldError::required("spec.reinvocationPolicy", ""));
     }
-    check_word(spec, "reinvocationPolicy", &["IfNeeded", "Never"], "spec", errors);
-    // What is deleted can't be changed.
-    let known = ["*", "CONNECT", "CREATE", "UPDATE"];
-    for (_, rule) in items(spec.pointer("/matchConstraints/resourceRules")) {
-        for word in items(rule.get("operations")).filter_map(|(_, own)| own.as_str()) {
-            if !known.contains(&word) {
+    check_enum(spec, "reinvocationPolicy", &["IfNeeded", "Never"], "spec", errors);
+    // `DELETE` requests cannot be mutated.
+    let allowed = ["*", "CONNECT", "CREATE", "UPDATE"];
+    for (_, rule) in indexed_items(spec.pointer("/matchConstraints/resourceRules")) {
+        for operation in
+            indexed_items(rule.get("operations")).filter_map(|(_, value)| value.as_str())
+        {
+            if !allowed.contains(&operation) {
                 let path = "spec.matchConstraints.resourceRules.operations";
-                errors.push(FieldError::not_supported(path, word, &known));
+                errors.push(FieldError::not_supported(path, operation, &allowed));
             }
         }
     }
-    if items(spec.get("mutations")).next().is_none() {
-        let why = "mutations must contain at least one item";
-        errors.push(FieldError::required("spec.mutations", why));
+    if indexed_items(spec.get("mutations")).next().is_none() {
+        let detail = "mutations must contain at least one item";
+        errors.push(FieldError::required("spec.mutations", detail));
     }
-    for (place, mutation) in items(spec.get("mutations")) {
-        let at = |field: &str| format!("spec.mutations[{place}].{field}");
-        let known = ["ApplyConfiguration", "JSONPatch"];
-        let kind = text(mutation, "patchType");
+    for (index, mutation) in indexed_items(spec.get("mutations")) {
+        let at = |field: &str| format!("spec.mutations[{index}].{field}");
+        let allowed = ["ApplyConfiguration", "JSONPatch"];
+        let kind = str_field(mutation, "patchType");
         let field = if kind == "JSONPatch" { "jsonPatch" } else { "applyConfiguration" };
         if kind.is_empty() {
             errors.push(FieldError::required(at("patchType"), ""));
-        } else if !known.contains(&kind) {
-            errors.push(FieldError::not_supported(at("patchType"), kind, &known));
+        } else if !allowed.contains(&kind) {
+            errors.push(FieldError::not_supported(at("patchType"), kind, &allowed));
         } else if mutation.get(field).is_none() {
-            let why = format!("must be specified when patchType is {kind}");
-            errors.push(FieldError::required(at(field), &why));
+            let detail = format!("must be specified when patchType is {kind}");
+            errors.push(FieldError::required(at(field), &detail));
         }
         for field in ["applyConfiguration", "jsonPatch"] {
-            let written = mutation.get(field).map_or("", |own| text(own, "expression"));
-            if !written.trim().is_empty() {
+            let source = mutation.get(field).map_or("", |patch| str_field(patch, "expression"));
+            if !source.trim().is_empty() {
                 let path = format!("{}.expression", at(field));
-                names.check(written, Wanted::Any, path, errors);
+                env.check(source, ExpectedType::Any, path, errors);
             } else if mutation.get(field).is_some() {
                 errors.push(FieldError::required(format!("{}.expression", at(field)), ""));
             }
@@ -253,55 +262,55 @@ pub(super) fn check_mutating_policy(own: &Stored, errors: &mut Vec<FieldError>) 
     }
 }
 
-/// Checks which policy a binding means, and with which parameters.
-pub(super) fn check_mutating_binding(own: &Stored, errors: &mut Vec<FieldError>) {
-    let policy = own.at("/spec/policyName").and_then(Value::as_str).unwrap_or("");
+/// Validates a binding's policy name and parameter reference.
+pub(super) fn check_mutating_binding(binding: &Unstructured, errors: &mut Vec<FieldError>) {
+    let policy = binding.at("/spec/policyName").and_then(Value::as_str).unwrap_or("");
     if policy.is_empty() {
         errors.push(FieldError::required("spec.policyName", ""));
     } else if !is_dns1123_subdomain(policy) {
-        no_subdomain("spec.policyName", policy, errors);
+        check_dns_subdomain("spec.policyName", policy, errors);
     }
-    let Some(params) = own.at("/spec/paramRef") else { return };
+    let Some(params) = binding.at("/spec/paramRef") else { return };
     let path = |field: &str| format!("spec.paramRef.{field}");
-    let (name, has_selector) = (text(params, "name"), params.get("selector").is_some());
+    let (name, has_selector) = (str_field(params, "name"), params.get("selector").is_some());
     if name.is_empty() && !has_selector {
-        let why = "one of name or selector must be specified";
-        errors.push(FieldError::required("spec.paramRef", why));
+        let detail = "one of name or selector must be specified";
+        errors.push(FieldError::required("spec.paramRef", detail));
     } else if !name.is_empty() && has_selector {
         for field in ["name", "selector"] {
-            let why = "name and selector are mutually exclusive";
-            errors.push(FieldError::forbidden(path(field), why));
+            let detail = "name and selector are mutually exclusive";
+            errors.push(FieldError::forbidden(path(field), detail));
         }
     } else if !name.is_empty() && !is_path_segment(name) {
-        let why = "may not be '.', '..', or contain '/' or '%'";
-        errors.push(FieldError::invalid_text(path("name"), name, why));
+        let detail = "may not be '.', '..', or contain '/' or '%'";
+        errors.push(FieldError::invalid_text(path("name"), name, detail));
     }
-    if text(params, "parameterNotFoundAction").is_empty() {
+    if str_field(params, "parameterNotFoundAction").is_empty() {
         errors.push(FieldError::required(path("parameterNotFoundAction"), ""));
     }
-    let known = ["Deny", "Allow"];
-    check_word(params, "parameterNotFoundAction", &known, "spec.paramRef", errors);
+    let allowed = ["Deny", "Allow"];
+    check_enum(params, "parameterNotFoundAction", &allowed, "spec.paramRef", errors);
 }
 
-/// Checks what a binding does with the answer of its policy.
-pub(super) fn check_policy_binding(own: &Stored, errors: &mut Vec<FieldError>) {
-    check_mutating_binding(own, errors);
-    let (path, known) = ("spec.validationActions", ["Audit", "Deny", "Warn"]);
+/// Validates a ValidatingAdmissionPolicyBinding, including its validation actions.
+pub(super) fn check_policy_binding(binding: &Unstructured, errors: &mut Vec<FieldError>) {
+    check_mutating_binding(binding, errors);
+    let (path, allowed) = ("spec.validationActions", ["Audit", "Deny", "Warn"]);
     let mut actions = OrderedSet::new();
-    for (place, action) in items(own.at("/spec/validationActions")) {
+    for (index, action) in indexed_items(binding.at("/spec/validationActions")) {
         let action = action.as_str().unwrap_or("");
-        if !known.contains(&action) {
-            errors.push(FieldError::not_supported(format!("{path}[{place}]"), action, &known));
+        if !allowed.contains(&action) {
+            errors.push(FieldError::not_supported(format!("{path}[{index}]"), action, &allowed));
         }
         if !actions.insert(action) {
-            errors.push(FieldError::duplicate(format!("{path}[{place}]"), action));
+            errors.push(FieldError::duplicate(format!("{path}[{index}]"), action));
         }
     }
     if actions.is_empty() {
         errors.push(FieldError::required(path, "at least one validation action is required"));
     } else if actions.contains("Deny") && actions.contains("Warn") {
-        let why = "must not contain both Deny and Warn (repeating the same validation failure information in the API response and headers serves no purpose)";
-        errors.push(FieldError::invalid(path, "", why));
+        let detail = "must not contain both Deny and Warn (repeating the same validation failure information in the API response and headers serves no purpose)";
+        errors.push(FieldError::invalid(path, "", detail));
     }
 }
 
@@ -310,11 +319,12 @@ mod tests {
     use serde_json::{Value, json};
 
     use crate::api::Kind;
-    use crate::api::validation::said;
+    use crate::api::validation::create_errors;
 
     #[test]
-    fn a_policy_says_what_it_wants_and_a_binding_what_follows() {
-        let policy = |spec| said(Kind::ValidatingAdmissionPolicy, json!({"spec": spec})).len();
+    fn policy_requires_validations_and_binding_requires_actions() {
+        let policy =
+            |spec| create_errors(Kind::ValidatingAdmissionPolicy, json!({"spec": spec})).len();
         let rules = json!({"resourceRules": [{"operations": ["CREATE"], "apiGroups": ["apps"],
             "apiVersions": ["v1"], "resources": ["deployments"]}]});
         let checks = json!([{"expression": "object.spec.replicas <= 2"}]);
@@ -323,14 +333,14 @@ mod tests {
         assert_eq!(policy(json!({"validations": checks})), 1);
         let binding = |actions: Value| {
             let spec = json!({"policyName": "a", "validationActions": actions});
-            said(Kind::ValidatingAdmissionPolicyBinding, json!({"spec": spec})).len()
+            create_errors(Kind::ValidatingAdmissionPolicyBinding, json!({"spec": spec})).len()
         };
         assert_eq!((binding(json!(["Deny"])), binding(json!(["Refuse"]))), (0, 1));
         assert_eq!((binding(json!([])), binding(json!(["Deny", "Warn"]))), (1, 1));
     }
 
     #[test]
-    fn an_expression_names_what_there_is_and_comes_to_what_is_wanted() {
+    fn rejects_undeclared_references_and_wrong_result_types() {
         let policy = |field: &str, value: Value| {
             let rules = json!({"resourceRules": [{"operations": ["CREATE"], "apiGroups": ["apps"],
                 "apiVersions": ["v1"], "resources": ["deployments"]}]});
@@ -339,13 +349,13 @@ mod tests {
             check[field] = value;
             let spec = json!({"matchConstraints": rules, "variables": variables,
                 "validations": [check]});
-            said(Kind::ValidatingAdmissionPolicy, json!({"spec": spec}))
+            create_errors(Kind::ValidatingAdmissionPolicy, json!({"spec": spec}))
         };
         assert_eq!(
             policy("messageExpression", json!("'at most ' + string(variables.most)")),
             [""; 0]
         );
-        for (field, value, wanted) in [
+        for (field, value, expected) in [
             ("expression", "object.spec.paused", "must evaluate to bool but got dyn"),
             ("expression", "params.most > 1", "undeclared reference to 'params'"),
             ("expression", "request.object.kind == 'A'", "undefined field 'object'"),
@@ -355,19 +365,19 @@ mod tests {
             ("reason", "Because", "Unsupported value"),
         ] {
             let errors = policy(field, json!(value));
-            assert!(errors.len() == 1 && errors[0].contains(wanted), "{value}: {errors:?}");
+            assert!(errors.len() == 1 && errors[0].contains(expected), "{value}: {errors:?}");
         }
     }
 
     #[test]
-    fn a_binding_names_its_parameters_one_way() {
+    fn param_ref_requires_exactly_one_of_name_and_selector() {
         let binding = |params: Value| {
             let spec =
                 json!({"policyName": "a", "validationActions": ["Deny"], "paramRef": params});
-            said(Kind::ValidatingAdmissionPolicyBinding, json!({"spec": spec})).len()
+            create_errors(Kind::ValidatingAdmissionPolicyBinding, json!({"spec": spec})).len()
         };
-        let good = json!({"name": "limits", "parameterNotFoundAction": "Deny"});
-        assert_eq!((binding(good), binding(json!({"name": "limits"}))), (0, 1));
+        let valid = json!({"name": "limits", "parameterNotFoundAction": "Deny"});
+        assert_eq!((binding(valid), binding(json!({"name": "limits"}))), (0, 1));
         assert_eq!(binding(json!({"parameterNotFoundAction": "Deny"})), 1);
         let both = json!({"name": "a", "selector": {}, "parameterNotFoundAction": "Allow"});
         assert_eq!(binding(both), 2);

@@ -9,41 +9,40 @@ use crate::api::pod_affinity::{PodAffinity, PodAffinityTerm};
 use crate::api::{LabelSelector, Operator, PodSpec, Str};
 
 use super::FieldError;
-use super::object_meta::{check_key, no_label};
+use super::object_meta::{check_dns_label, check_label_key};
 use super::selector::{check_node_term, check_selector};
 
 const REQUIRED: &str = "requiredDuringSchedulingIgnoredDuringExecution";
 const PREFERRED: &str = "preferredDuringSchedulingIgnoredDuringExecution";
 
-/// Checks the affinity of a pod.
 pub(super) fn check_affinity(spec: &PodSpec, path: &str, errors: &mut Vec<FieldError>) {
     let Some(affinity) = &spec.affinity else { return };
     let base = format!("{path}.affinity");
     if let Some(nodes) = &affinity.node_affinity {
-        check_nodes(nodes, &format!("{base}.nodeAffinity"), errors);
+        check_node_affinity(nodes, &format!("{base}.nodeAffinity"), errors);
     }
     for (field, rule) in
         [("podAffinity", &affinity.pod_affinity), ("podAntiAffinity", &affinity.pod_anti_affinity)]
     {
         if let Some(rule) = rule {
-            check_neighbours(rule, &format!("{base}.{field}"), errors);
+            check_pod_affinity(rule, &format!("{base}.{field}"), errors);
         }
     }
 }
 
-fn check_nodes(affinity: &NodeAffinity, base: &str, errors: &mut Vec<FieldError>) {
+fn check_node_affinity(affinity: &NodeAffinity, base: &str, errors: &mut Vec<FieldError>) {
     if let Some(required) = &affinity.required_during_scheduling_ignored_during_execution {
         check_node_selector(required, &format!("{base}.{REQUIRED}"), errors);
     }
     let preferred = &affinity.preferred_during_scheduling_ignored_during_execution;
-    for (place, term) in preferred.iter().enumerate() {
-        let at = format!("{base}.{PREFERRED}[{place}]");
+    for (index, term) in preferred.iter().enumerate() {
+        let at = format!("{base}.{PREFERRED}[{index}]");
         check_weight(term.weight, &at, errors);
         check_node_term(&term.preference, false, &format!("{at}.preference"), errors);
     }
 }
 
-/// Checks which nodes a pod or a volume can be on.
+/// Validates the node selector of a pod or volume.
 pub(crate) fn check_node_selector(
     selector: &NodeSelector,
     path: &str,
@@ -51,30 +50,30 @@ pub(crate) fn check_node_selector(
 ) {
     let path = format!("{path}.nodeSelectorTerms");
     if selector.node_selector_terms.is_empty() {
-        let why = "must have at least one node selector term";
-        errors.push(FieldError::required(path.clone(), why));
+        let detail = "must have at least one node selector term";
+        errors.push(FieldError::required(path.clone(), detail));
     }
-    for (place, term) in selector.node_selector_terms.iter().enumerate() {
-        check_node_term(term, true, &format!("{path}[{place}]"), errors);
+    for (index, term) in selector.node_selector_terms.iter().enumerate() {
+        check_node_term(term, true, &format!("{path}[{index}]"), errors);
     }
 }
 
 fn check_weight(weight: i32, path: &str, errors: &mut Vec<FieldError>) {
     if !(1..=100).contains(&weight) {
-        let why = "must be in the range 1-100";
-        errors.push(FieldError::invalid(format!("{path}.weight"), weight.to_string(), why));
+        let detail = "must be in the range 1-100";
+        errors.push(FieldError::invalid(format!("{path}.weight"), weight.to_string(), detail));
     }
 }
 
-fn check_neighbours(rule: &PodAffinity, base: &str, errors: &mut Vec<FieldError>) {
-    for (place, term) in rule.required_during_scheduling_ignored_during_execution.iter().enumerate()
+fn check_pod_affinity(rule: &PodAffinity, base: &str, errors: &mut Vec<FieldError>) {
+    for (index, term) in rule.required_during_scheduling_ignored_during_execution.iter().enumerate()
     {
-        check_term(term, &format!("{base}.{REQUIRED}[{place}]"), errors);
+        check_term(term, &format!("{base}.{REQUIRED}[{index}]"), errors);
     }
-    for (place, preferred) in
+    for (index, preferred) in
         rule.preferred_during_scheduling_ignored_during_execution.iter().enumerate()
     {
-        let at = format!("{base}.{PREFERRED}[{place}]");
+        let at = format!("{base}.{PREFERRED}[{index}]");
         check_weight(preferred.weight, &at, errors);
         check_term(&preferred.pod_affinity_term, &format!("{at}.podAffinityTerm"), errors);
     }
@@ -89,85 +88,84 @@ fn check_term(term: &PodAffinityTerm, path: &str, errors: &mut Vec<FieldError>) 
         }
     }
     for namespace in term.namespaces.iter().filter(|name| !is_dns1123_label(name)) {
-        no_label(format!("{path}.namespace"), namespace, errors);
+        check_dns_label(format!("{path}.namespace"), namespace, errors);
     }
     let selector = term.label_selector.as_ref();
-    for (field, keys, is_alone) in [
+    for (field, keys, exclusive) in [
         ("matchLabelKeys", &term.match_label_keys, true),
         ("mismatchLabelKeys", &term.mismatch_label_keys, false),
     ] {
-        check_label_keys(keys, (selector, is_alone), &format!("{path}.{field}"), errors);
+        check_label_keys(keys, (selector, exclusive), &format!("{path}.{field}"), errors);
     }
-    for (place, key) in term.match_label_keys.iter().enumerate() {
+    for (index, key) in term.match_label_keys.iter().enumerate() {
         if term.mismatch_label_keys.contains(key) {
-            let why = "exists in both matchLabelKeys and mismatchLabelKeys";
-            let path = format!("{path}.matchLabelKeys[{place}]");
-            errors.push(FieldError::invalid_text(path, key, why));
+            let detail = "exists in both matchLabelKeys and mismatchLabelKeys";
+            let path = format!("{path}.matchLabelKeys[{index}]");
+            errors.push(FieldError::invalid_text(path, key, detail));
         }
     }
     let path = format!("{path}.topologyKey");
     if term.topology_key.is_empty() {
         errors.push(FieldError::required(path, "can not be empty"));
     } else {
-        check_key(&term.topology_key, &path, errors);
+        check_label_key(&term.topology_key, &path, errors);
     }
 }
 
-/// Checks keys whose values come from the pod itself.
+/// Validates `matchLabelKeys` or `mismatchLabelKeys`.
 ///
-/// Upstream has put a requirement for each key into the selector by then; a selector that was read
-/// from a real cluster carries it, too. Whatever else it says of the key contradicts, unless the pods
-/// should differ in it: `is_alone`.
+/// Upstream merges one requirement per key into the selector before validation, so selectors from a real
+/// cluster already contain it. If `exclusive`, any other requirement on the key is an error.
 pub(super) fn check_label_keys(
     keys: &[Str],
-    (selector, is_alone): (Option<&LabelSelector>, bool),
+    (selector, exclusive): (Option<&LabelSelector>, bool),
     path: &str,
     errors: &mut Vec<FieldError>,
 ) {
     if !keys.is_empty() && selector.is_none() {
-        let why = "must not be specified when labelSelector is not set";
-        return errors.push(FieldError::forbidden(path, why));
+        let detail = "must not be specified when labelSelector is not set";
+        return errors.push(FieldError::forbidden(path, detail));
     }
-    for (place, key) in keys.iter().enumerate() {
-        let at = format!("{path}[{place}]");
-        check_key(key, &at, errors);
-        let Some(selector) = selector.filter(|_| is_alone) else { continue };
-        let of_key = || selector.match_expressions.iter().filter(|wanted| wanted.key == *key);
-        let is_merged = of_key().any(|it| it.operator == Operator::In && it.values.len() == 1);
-        let said = of_key().count() + usize::from(selector.match_labels.get(key).is_some());
-        if said > usize::from(is_merged) || keys[..place].contains(key) {
-            let why = "exists in both matchLabelKeys and labelSelector";
-            errors.push(FieldError::invalid_text(at, key, why));
+    for (index, key) in keys.iter().enumerate() {
+        let at = format!("{path}[{index}]");
+        check_label_key(key, &at, errors);
+        let Some(selector) = selector.filter(|_| exclusive) else { continue };
+        let for_key = || selector.match_expressions.iter().filter(|expr| expr.key == *key);
+        let is_merged =
+            for_key().any(|expr| expr.operator == Operator::In && expr.values.len() == 1);
+        let count = for_key().count() + usize::from(selector.match_labels.get(key).is_some());
+        if count > usize::from(is_merged) || keys[..index].contains(key) {
+            let detail = "exists in both matchLabelKeys and labelSelector";
+            errors.push(FieldError::invalid_text(at, key, detail));
         }
     }
 }
 
-/// Checks how the pod wants to be spread.
-pub(super) fn check_spreading(spec: &PodSpec, path: &str, errors: &mut Vec<FieldError>) {
+pub(super) fn check_topology_spread(spec: &PodSpec, path: &str, errors: &mut Vec<FieldError>) {
     let constraints = &spec.topology_spread_constraints;
-    for (place, constraint) in constraints.iter().enumerate() {
-        check_spread(constraint, (path, place), errors);
+    for (index, constraint) in constraints.iter().enumerate() {
+        check_spread_constraint(constraint, (path, index), errors);
         let same = |other: &TopologySpreadConstraint| {
             other.topology_key == constraint.topology_key
                 && other.when_unsatisfiable == constraint.when_unsatisfiable
         };
-        // Upstream names the first of the two.
-        if constraints[place + 1..].iter().any(same) {
-            let shown =
+        // Upstream reports the first of two duplicates.
+        if constraints[index + 1..].iter().any(same) {
+            let value =
                 format!("{{{}, {}}}", constraint.topology_key, constraint.when_unsatisfiable);
             let pair = "{topologyKey, whenUnsatisfiable}";
-            let path = format!("{path}.topologySpreadConstraints[{place}].{pair}");
-            errors.push(FieldError::duplicate(path, &shown));
+            let path = format!("{path}.topologySpreadConstraints[{index}].{pair}");
+            errors.push(FieldError::duplicate(path, &value));
         }
     }
 }
 
-fn check_spread(
+fn check_spread_constraint(
     constraint: &TopologySpreadConstraint,
-    (path, place): (&str, usize),
+    (path, index): (&str, usize),
     errors: &mut Vec<FieldError>,
 ) {
-    let at = |field: &str| format!("{path}.topologySpreadConstraints[{place}].{field}");
+    let at = |field: &str| format!("{path}.topologySpreadConstraints[{index}].{field}");
     if constraint.max_skew <= 0 {
         let value = constraint.max_skew.to_string();
         errors.push(FieldError::invalid(at("maxSkew"), value, "must be greater than zero"));
@@ -175,30 +173,30 @@ fn check_spread(
     if constraint.topology_key.is_empty() {
         errors.push(FieldError::required(at("topologyKey"), "can not be empty"));
     }
-    let known = ["DoNotSchedule", "ScheduleAnyway"];
-    if !known.contains(&constraint.when_unsatisfiable.as_str()) {
+    let allowed = ["DoNotSchedule", "ScheduleAnyway"];
+    if !allowed.contains(&constraint.when_unsatisfiable.as_str()) {
         let value = &constraint.when_unsatisfiable;
-        errors.push(FieldError::not_supported(at("whenUnsatisfiable"), value, &known));
+        errors.push(FieldError::not_supported(at("whenUnsatisfiable"), value, &allowed));
     }
     if let Some(domains) = constraint.min_domains {
         let action = &constraint.when_unsatisfiable;
         if domains <= 0 {
-            let why = "must be greater than zero";
-            errors.push(FieldError::invalid(at("minDomains"), domains.to_string(), why));
+            let detail = "must be greater than zero";
+            errors.push(FieldError::invalid(at("minDomains"), domains.to_string(), detail));
         }
         if action != "DoNotSchedule" {
-            let why =
+            let detail =
                 format!("can only use minDomains if whenUnsatisfiable=DoNotSchedule, not {action}");
-            errors.push(FieldError::invalid(at("minDomains"), domains.to_string(), &why));
+            errors.push(FieldError::invalid(at("minDomains"), domains.to_string(), &detail));
         }
     }
     for (field, policy) in [
         ("nodeAffinityPolicy", &constraint.node_affinity_policy),
         ("nodeTaintsPolicy", &constraint.node_taints_policy),
     ] {
-        let known = ["Honor", "Ignore"];
-        if let Some(policy) = policy.as_ref().filter(|policy| !known.contains(&policy.as_str())) {
-            errors.push(FieldError::not_supported(at(field), policy, &known));
+        let allowed = ["Honor", "Ignore"];
+        if let Some(policy) = policy.as_ref().filter(|policy| !allowed.contains(&policy.as_str())) {
+            errors.push(FieldError::not_supported(at(field), policy, &allowed));
         }
     }
     if let Some(selector) = &constraint.label_selector {

@@ -9,15 +9,15 @@ use crate::api::name_syntax::is_dns1123_label;
 use crate::api::{Kind, Quantity};
 
 use super::container_resources::check_resource_name;
-use super::object_meta::{no_label, no_path_segment};
-use super::{FieldError, items, not_negative, text};
+use super::object_meta::{check_dns_label, check_path_segment};
+use super::{FieldError, check_non_negative, indexed_items, str_field};
 
-/// Longest window and longest period \[s\].
+/// The maximum stabilization window and policy period.
 /// Source: as above, `MaxStabilizationWindowSeconds`, `MaxPeriodSeconds`.
 const WINDOW_SECONDS_MAX: i64 = 3600;
 const PERIOD_SECONDS_MAX: i64 = 1800;
 
-/// Fields of a metric in the order in which they are looked at, with the types that need them.
+/// The metric source fields in validation order, each with its metric type.
 const SOURCES: [(&str, &str); 5] = [
     ("object", "Object"),
     ("external", "External"),
@@ -32,8 +32,8 @@ pub(crate) fn check(scaler: &HorizontalPodAutoscaler, errors: &mut Vec<FieldErro
     check_spec(scaler, true, errors);
 }
 
-/// Checks a changed HorizontalPodAutoscaler: the version of a target that stays is not looked at again.
-/// Those that older versions of Kubernetes took can still be changed.
+/// Validates an update. The API version of an unchanged target is not checked, so objects accepted by older
+/// Kubernetes versions can still be updated.
 ///
 /// Source: kubernetes/kubernetes:pkg/registry/autoscaling/horizontalpodautoscaler/strategy.go
 /// `validationOptionsForHorizontalPodAutoscaler`.
@@ -48,37 +48,37 @@ pub(crate) fn check_update(
 
 fn check_spec(scaler: &HorizontalPodAutoscaler, is_new: bool, errors: &mut Vec<FieldError>) {
     let spec = &scaler.spec;
-    not_negative(spec.min_replicas, "spec.minReplicas", errors);
-    let shown = spec.max_replicas.to_string();
+    check_non_negative(spec.min_replicas, "spec.minReplicas", errors);
+    let value = spec.max_replicas.to_string();
     if spec.max_replicas < 1 {
-        errors.push(FieldError::invalid("spec.maxReplicas", shown, "must be greater than 0"));
+        errors.push(FieldError::invalid("spec.maxReplicas", value, "must be greater than 0"));
     } else if spec.max_replicas < spec.min_replicas {
-        let why = "must be greater than or equal to `minReplicas`";
-        errors.push(FieldError::invalid("spec.maxReplicas", shown, why));
+        let detail = "must be greater than or equal to `minReplicas`";
+        errors.push(FieldError::invalid("spec.maxReplicas", value, detail));
     }
     check_target_ref(&spec.scale_target_ref, is_new, errors);
-    // Only the metrics of resources are simulated: the others are looked at as they were written.
-    let mut written = json!({"spec": {"metrics": spec.metrics, "behavior": spec.behavior}});
-    scaler.metadata.rest.put_back(&mut written);
-    let written = &written["spec"];
-    for (place, metric) in items(written.get("metrics")) {
-        check_metric(metric, &format!("spec.metrics[{place}]"), errors);
+    // Only resource metrics are typed, so validate the raw JSON.
+    let mut raw = json!({"spec": {"metrics": spec.metrics, "behavior": spec.behavior}});
+    scaler.metadata.rest.put_back(&mut raw);
+    let raw = &raw["spec"];
+    for (index, metric) in indexed_items(raw.get("metrics")) {
+        check_metric(metric, &format!("spec.metrics[{index}]"), errors);
     }
-    let outside =
-        |(_, metric): (usize, &Value)| ["Object", "External"].contains(&text(metric, "type"));
-    if spec.min_replicas == 0 && !items(written.get("metrics")).any(outside) {
-        let why = "must specify at least one Object or External metric to support scaling to zero replicas";
-        errors.push(FieldError::forbidden("spec.metrics", why));
+    let needs_no_pods =
+        |(_, metric): (usize, &Value)| ["Object", "External"].contains(&str_field(metric, "type"));
+    if spec.min_replicas == 0 && !indexed_items(raw.get("metrics")).any(needs_no_pods) {
+        let detail = "must specify at least one Object or External metric to support scaling to zero replicas";
+        errors.push(FieldError::forbidden("spec.metrics", detail));
     }
     for field in ["scaleUp", "scaleDown"] {
-        let rules = &written["behavior"][field];
+        let rules = &raw["behavior"][field];
         if rules.is_object() {
             check_rules(rules, &format!("spec.behavior.{field}"), errors);
         }
     }
 }
 
-/// Simplified: before 1.34 any version was taken, and an autoscaler without one scaled nothing.
+/// Simplified: before 1.34, any API version was accepted, and an autoscaler without one scaled nothing.
 ///
 /// Source: as above, `ValidateCrossVersionObjectReference`, `ValidateAPIVersion`.
 fn check_target_ref(
@@ -87,17 +87,17 @@ fn check_target_ref(
     errors: &mut Vec<FieldError>,
 ) {
     let path = "spec.scaleTargetRef";
-    for (field, own) in [("kind", target.kind.name()), ("name", target.name.as_str())] {
+    for (field, value) in [("kind", target.kind.name()), ("name", target.name.as_str())] {
         let path = format!("{path}.{field}");
-        if own.is_empty() {
+        if value.is_empty() {
             errors.push(FieldError::required(path, ""));
         } else {
-            no_path_segment(&path, own, errors);
+            check_path_segment(&path, value, errors);
         }
     }
     let version = target.api_version.as_str();
     let group = version.split_once('/').map_or("", |(group, _)| group);
-    let why = if version.matches('/').count() > 1 {
+    let detail = if version.matches('/').count() > 1 {
         format!("unexpected GroupVersion string: {version}")
     } else if group.is_empty() && target.kind != Kind::ReplicationController {
         "apiVersion must specify API group".to_owned()
@@ -105,54 +105,54 @@ fn check_target_ref(
         return;
     };
     if is_new {
-        errors.push(FieldError::invalid_text(format!("{path}.apiVersion"), version, &why));
+        errors.push(FieldError::invalid_text(format!("{path}.apiVersion"), version, &detail));
     }
 }
 
 /// Source: as above, `validateMetricSpec`.
 fn check_metric(metric: &Value, path: &str, errors: &mut Vec<FieldError>) {
     let at = |field: &str| format!("{path}.{field}");
-    let kind = text(metric, "type");
+    let kind = str_field(metric, "type");
     if kind.is_empty() {
         errors.push(FieldError::required(at("type"), "must specify a metric source type"));
     }
     if !TYPES.contains(&kind) {
         errors.push(FieldError::not_supported(at("type"), kind, &TYPES));
     }
-    let given: Vec<&str> = SOURCES
+    let present: Vec<&str> = SOURCES
         .iter()
         .map(|(field, _)| *field)
         .filter(|field| metric.get(field).is_some_and(Value::is_object))
         .collect();
-    if let Some(first) = given.first() {
+    if let Some(first) = present.first() {
         check_source(first, &metric[first], &at(first), errors);
     }
-    let wanted = SOURCES.iter().find(|(_, of)| *of == kind).map_or("", |(field, _)| field);
-    if !wanted.is_empty() && !given.contains(&wanted) {
-        let why = "must populate information for the given metric source";
-        errors.push(FieldError::required(at(wanted), why));
+    let expected = SOURCES.iter().find(|(_, ty)| *ty == kind).map_or("", |(field, _)| field);
+    if !expected.is_empty() && !present.contains(&expected) {
+        let detail = "must populate information for the given metric source";
+        errors.push(FieldError::required(at(expected), detail));
     }
-    if given.len() > 1 {
-        let others = given.iter().filter(|field| **field != wanted);
-        let why = "must populate the given metric source only";
-        errors.extend(others.map(|field| FieldError::forbidden(at(field), why)));
+    if present.len() > 1 {
+        let others = present.iter().filter(|field| **field != expected);
+        let detail = "must populate the given metric source only";
+        errors.extend(others.map(|field| FieldError::forbidden(at(field), detail)));
     }
 }
 
-/// One of the five ways to say where a metric comes from.
+/// Validates one of the five metric sources.
 fn check_source(name: &str, source: &Value, path: &str, errors: &mut Vec<FieldError>) {
     let at = |field: &str| format!("{path}.{field}");
     if name == "object" {
-        check_described(&source["describedObject"], &at("describedObject"), errors);
+        check_described_object(&source["describedObject"], &at("describedObject"), errors);
     }
     match name {
-        "object" | "external" | "pods" => match text(&source["metric"], "name") {
+        "object" | "external" | "pods" => match str_field(&source["metric"], "name") {
             "" => {
                 errors.push(FieldError::required(at("metric.name"), "must specify a metric name"));
             }
-            metric => no_path_segment(&at("metric.name"), metric, errors),
+            metric => check_path_segment(&at("metric.name"), metric, errors),
         },
-        _ => match text(source, "name") {
+        _ => match str_field(source, "name") {
             "" => errors.push(FieldError::required(at("name"), "must specify a resource name")),
             resource if name == "containerResource" => {
                 check_resource_name(resource, &|| at("name"), errors);
@@ -161,41 +161,43 @@ fn check_source(name: &str, source: &Value, path: &str, errors: &mut Vec<FieldEr
         },
     }
     if name == "containerResource" {
-        match text(source, "container") {
+        match str_field(source, "container") {
             "" => errors.push(FieldError::required(at("container"), "must specify a container")),
-            own if !is_dns1123_label(own) => no_label(at("container"), own, errors),
+            container if !is_dns1123_label(container) => {
+                check_dns_label(at("container"), container, errors)
+            }
             _ => {}
         }
     }
     check_metric_target(&source["target"], &at("target"), errors);
-    check_aims(name, &source["target"], &at("target"), errors);
+    check_target_values(name, &source["target"], &at("target"), errors);
 }
 
-fn check_described(object: &Value, path: &str, errors: &mut Vec<FieldError>) {
+fn check_described_object(object: &Value, path: &str, errors: &mut Vec<FieldError>) {
     for field in ["kind", "name"] {
-        let own = text(object, field);
-        if own.is_empty() {
+        let value = str_field(object, field);
+        if value.is_empty() {
             errors.push(FieldError::required(format!("{path}.{field}"), ""));
         }
-        no_path_segment(&format!("{path}.{field}"), own, errors);
+        check_path_segment(&format!("{path}.{field}"), value, errors);
     }
-    let version = text(object, "apiVersion");
+    let version = str_field(object, "apiVersion");
     if version.matches('/').count() > 1 {
-        let why = format!("unexpected GroupVersion string: {version}");
-        errors.push(FieldError::invalid_text(format!("{path}.apiVersion"), version, &why));
+        let detail = format!("unexpected GroupVersion string: {version}");
+        errors.push(FieldError::invalid_text(format!("{path}.apiVersion"), version, &detail));
     }
 }
 
 /// Source: as above, `validateMetricTarget`.
 fn check_metric_target(target: &Value, path: &str, errors: &mut Vec<FieldError>) {
-    let kind = text(target, "type");
+    let kind = str_field(target, "type");
     if kind.is_empty() {
-        let why = "must specify a metric target type";
-        errors.push(FieldError::required(format!("{path}.type"), why));
+        let detail = "must specify a metric target type";
+        errors.push(FieldError::required(format!("{path}.type"), detail));
     }
     if !["Utilization", "Value", "AverageValue"].contains(&kind) {
-        let why = "must be either Utilization, Value, or AverageValue";
-        errors.push(FieldError::invalid_text(format!("{path}.type"), kind, why));
+        let detail = "must be either Utilization, Value, or AverageValue";
+        errors.push(FieldError::invalid_text(format!("{path}.type"), kind, detail));
     }
     for field in ["value", "averageValue"] {
         let amount = quantity(target, field);
@@ -211,27 +213,27 @@ fn check_metric_target(target: &Value, path: &str, errors: &mut Vec<FieldError>)
     }
 }
 
-/// Which of the aims must be there, and which exclude each other.
-fn check_aims(source: &str, target: &Value, path: &str, errors: &mut Vec<FieldError>) {
-    let has = |field: &str| target.get(field).is_some_and(|own| !own.is_null());
-    let mut miss = |field: &str, why: &str| {
-        errors.push(FieldError::required(format!("{path}.{field}"), why));
+/// Checks the required and mutually exclusive target fields of a source.
+fn check_target_values(source: &str, target: &Value, path: &str, errors: &mut Vec<FieldError>) {
+    let has = |field: &str| target.get(field).is_some_and(|value| !value.is_null());
+    let mut require = |field: &str, detail: &str| {
+        errors.push(FieldError::required(format!("{path}.{field}"), detail));
     };
     let (value, average, percent) = (has("value"), has("averageValue"), has("averageUtilization"));
-    let both = match source {
+    let conflict = match source {
         "object" if !value && !average => {
-            return miss("averageValue", "must set either a target value or averageValue");
+            return require("averageValue", "must set either a target value or averageValue");
         }
         "external" if !value && !average => {
-            let why = "must set either a target value for metric or a per-pod target";
-            return miss("averageValue", why);
+            let detail = "must set either a target value for metric or a per-pod target";
+            return require("averageValue", detail);
         }
         "pods" if !average => {
-            return miss("averageValue", "must specify a positive target averageValue");
+            return require("averageValue", "must specify a positive target averageValue");
         }
         "resource" | "containerResource" if !average && !percent => {
-            let why = "must set either a target raw value or a target utilization";
-            return miss("averageUtilization", why);
+            let detail = "must set either a target raw value or a target utilization";
+            return require("averageUtilization", detail);
         }
         "external" if value && average => {
             ("value", "may not set both a target value for metric and a per-pod target")
@@ -241,7 +243,7 @@ fn check_aims(source: &str, target: &Value, path: &str, errors: &mut Vec<FieldEr
         }
         _ => return,
     };
-    errors.push(FieldError::forbidden(format!("{path}.{}", both.0), both.1));
+    errors.push(FieldError::forbidden(format!("{path}.{}", conflict.0), conflict.1));
 }
 
 /// Source: as above, `validateScalingRules`.
@@ -250,49 +252,49 @@ fn check_rules(rules: &Value, path: &str, errors: &mut Vec<FieldError>) {
         let path = format!("{path}.stabilizationWindowSeconds");
         check_number(window, (0, WINDOW_SECONDS_MAX), path, errors);
     }
-    let choice = text(rules, "selectPolicy");
+    let choice = str_field(rules, "selectPolicy");
     if !["", "Disabled", "Max", "Min"].contains(&choice) {
         let path = format!("{path}.selectPolicy");
         errors.push(FieldError::not_supported(path, choice, &["Disabled", "Max", "Min"]));
     }
-    if items(rules.get("policies")).next().is_none() {
-        let why = "must specify at least one Policy";
-        errors.push(FieldError::required(format!("{path}.policies"), why));
+    if indexed_items(rules.get("policies")).next().is_none() {
+        let detail = "must specify at least one Policy";
+        errors.push(FieldError::required(format!("{path}.policies"), detail));
     }
-    for (place, policy) in items(rules.get("policies")) {
-        let at = |field: &str| format!("{path}.policies[{place}].{field}");
-        let (kind, known) = (text(policy, "type"), ["Percent", "Pods"]);
-        if !known.contains(&kind) {
-            errors.push(FieldError::not_supported(at("type"), kind, &known));
+    for (index, policy) in indexed_items(rules.get("policies")) {
+        let at = |field: &str| format!("{path}.policies[{index}].{field}");
+        let (kind, allowed) = (str_field(policy, "type"), ["Percent", "Pods"]);
+        if !allowed.contains(&kind) {
+            errors.push(FieldError::not_supported(at("type"), kind, &allowed));
         }
         let number = |field: &str| policy.get(field).and_then(Value::as_i64).unwrap_or(0);
         check_number(number("value"), (1, i64::MAX), at("value"), errors);
         let period = number("periodSeconds");
         check_number(period, (1, PERIOD_SECONDS_MAX), at("periodSeconds"), errors);
     }
-    if let Some(tolerance) = quantity(rules, "tolerance").filter(|own| own.nano < 0) {
-        let why = "must be greater than or equal to 0";
+    if let Some(tolerance) = quantity(rules, "tolerance").filter(|value| value.nano < 0) {
+        let detail = "must be greater than or equal to 0";
         let path = format!("{path}.tolerance");
-        errors.push(FieldError::invalid_text(path, &tolerance.to_string(), why));
+        errors.push(FieldError::invalid_text(path, &tolerance.to_string(), detail));
     }
 }
 
 fn check_number(value: i64, bounds: (i64, i64), path: String, errors: &mut Vec<FieldError>) {
-    let (least, most) = bounds;
-    let why = if value < least && least == 0 {
+    let (min, max) = bounds;
+    let detail = if value < min && min == 0 {
         "must be greater than or equal to zero".to_owned()
-    } else if value < least {
+    } else if value < min {
         "must be greater than zero".to_owned()
-    } else if value > most {
-        format!("must be less than or equal to {most}")
+    } else if value > max {
+        format!("must be less than or equal to {max}")
     } else {
         return;
     };
-    errors.push(FieldError::invalid(path, value.to_string(), &why));
+    errors.push(FieldError::invalid(path, value.to_string(), &detail));
 }
 
-fn quantity(of: &Value, field: &str) -> Option<Quantity> {
-    serde_json::from_value(of.get(field)?.clone()).ok()
+fn quantity(parent: &Value, field: &str) -> Option<Quantity> {
+    serde_json::from_value(parent.get(field)?.clone()).ok()
 }
 
 #[cfg(test)]
@@ -300,45 +302,45 @@ mod tests {
     use super::*;
 
     #[test]
-    fn an_autoscaler_has_sane_bounds() {
+    fn validates_min_and_max_replicas() {
         let mut scaler = HorizontalPodAutoscaler::default();
         scaler.spec.scale_target_ref.name = "web".into();
-        let said = |scaler: &HorizontalPodAutoscaler| {
+        let validate = |scaler: &HorizontalPodAutoscaler| {
             let mut errors = Vec::new();
             check(scaler, &mut errors);
             errors.len()
         };
-        assert_eq!(said(&scaler), 1);
+        assert_eq!(validate(&scaler), 1);
         scaler.spec.max_replicas = 3;
-        assert_eq!(said(&scaler), 0);
+        assert_eq!(validate(&scaler), 0);
         scaler.spec.min_replicas = 4;
-        assert_eq!(said(&scaler), 1);
+        assert_eq!(validate(&scaler), 1);
     }
 
     #[test]
-    fn a_target_needs_the_group_of_its_kind() {
+    fn scale_target_requires_an_api_group() {
         let scaler = |target: Value| -> HorizontalPodAutoscaler {
             let spec = json!({"maxReplicas": 3, "scaleTargetRef": target});
             serde_json::from_value(json!({"spec": spec})).expect("an autoscaler")
         };
-        let said = |target: Value| {
+        let validate = |target: Value| {
             let mut errors = Vec::new();
             check(&scaler(target), &mut errors);
             errors.iter().map(ToString::to_string).collect::<Vec<_>>()
         };
         let no_group = |version: &str| {
-            let why = "apiVersion must specify API group";
-            [format!("spec.scaleTargetRef.apiVersion: Invalid value: {version:?}: {why}")]
+            let detail = "apiVersion must specify API group";
+            [format!("spec.scaleTargetRef.apiVersion: Invalid value: {version:?}: {detail}")]
         };
-        assert_eq!(said(json!({"kind": "Deployment", "name": "web"})), no_group(""));
+        assert_eq!(validate(json!({"kind": "Deployment", "name": "web"})), no_group(""));
         let core = json!({"apiVersion": "v1", "kind": "Deployment", "name": "web"});
-        assert_eq!(said(core.clone()), no_group("v1"));
-        assert_eq!(said(json!({"kind": "ReplicationController", "name": "web"})), [""; 0]);
-        // That no such kind is there shows only when it is to be scaled.
+        assert_eq!(validate(core.clone()), no_group("v1"));
+        assert_eq!(validate(json!({"kind": "ReplicationController", "name": "web"})), [""; 0]);
+        // An unknown kind is only detected when the autoscaler tries to scale it.
         let old = json!({"apiVersion": "extensions/v1beta1", "kind": "Deployment", "name": "web"});
-        assert_eq!(said(old), [""; 0]);
-        let nameless = said(json!({"apiVersion": "apps/v1", "name": "web"}));
-        assert_eq!(nameless, ["spec.scaleTargetRef.kind: Required value"]);
+        assert_eq!(validate(old), [""; 0]);
+        let no_kind = validate(json!({"apiVersion": "apps/v1", "name": "web"}));
+        assert_eq!(no_kind, ["spec.scaleTargetRef.kind: Required value"]);
         let stored = scaler(core);
         let mut errors = Vec::new();
         check_update(&stored, &stored, &mut errors);

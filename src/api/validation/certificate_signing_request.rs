@@ -2,24 +2,24 @@
 
 use serde_json::Value;
 
-use crate::api::Stored;
-use crate::api::name_syntax::{dns1123_label_faults, dns1123_subdomain_faults};
+use crate::api::Unstructured;
+use crate::api::name_syntax::{dns1123_label_errors, dns1123_subdomain_errors};
 
-use super::{FieldError, items};
+use super::{FieldError, indexed_items};
 
-/// Checks what a certificate is asked for.
+/// Validates a CertificateSigningRequest.
 ///
-/// Simplified: the request itself is not read.
+/// Simplified: `spec.request` is not parsed.
 /// Source: kubernetes/kubernetes:pkg/apis/certificates/validation/validation.go.
-pub(super) fn check_certificate_request(own: &Stored, errors: &mut Vec<FieldError>) {
-    if items(own.at("/spec/usages")).next().is_none() {
+pub(super) fn check_certificate_request(object: &Unstructured, errors: &mut Vec<FieldError>) {
+    if indexed_items(object.at("/spec/usages")).next().is_none() {
         errors.push(FieldError::required("spec.usages", "usages must be provided"));
     }
-    let signer = own.at("/spec/signerName").and_then(Value::as_str).unwrap_or("");
+    let signer = object.at("/spec/signerName").and_then(Value::as_str).unwrap_or("");
     check_signer(signer, "spec.signerName", errors);
 }
 
-/// Checks the name of somebody who signs certificates: `example.com/serving`.
+/// Validates a signer name such as `example.com/serving`.
 ///
 /// Source: kubernetes/kubernetes:pkg/apis/core/validation/names.go `ValidateSignerName`.
 pub(super) fn check_signer(signer: &str, path: &str, errors: &mut Vec<FieldError>) {
@@ -28,21 +28,22 @@ pub(super) fn check_signer(signer: &str, path: &str, errors: &mut Vec<FieldError
     }
     let Some((domain, name)) = signer.split_once('/').filter(|(_, name)| !name.contains('/'))
     else {
-        let why = "must be a fully qualified domain and path of the form 'example.com/signer-name'";
-        return errors.push(FieldError::invalid_text(path, signer, why));
+        let detail =
+            "must be a fully qualified domain and path of the form 'example.com/signer-name'";
+        return errors.push(FieldError::invalid_text(path, signer, detail));
     };
-    for (part, faults_of) in [
-        (domain, dns1123_label_faults as fn(&str) -> Vec<String>),
-        (name, dns1123_subdomain_faults),
+    for (part, validate) in [
+        (domain, dns1123_label_errors as fn(&str) -> Vec<String>),
+        (name, dns1123_subdomain_errors),
     ] {
-        let wrong = part.split('.').find(|label| !faults_of(label).is_empty());
-        for fault in wrong.map(faults_of).unwrap_or_default() {
-            let why = format!("validating label {:?}: {fault}", wrong.unwrap_or_default());
-            errors.push(FieldError::invalid_text(path, part, &why));
+        let invalid = part.split('.').find(|label| !validate(label).is_empty());
+        for error in invalid.map(validate).unwrap_or_default() {
+            let detail = format!("validating label {:?}: {error}", invalid.unwrap_or_default());
+            errors.push(FieldError::invalid_text(path, part, &detail));
         }
     }
     if !domain.contains('.') {
-        let why = "should be a domain with at least two segments separated by dots";
-        errors.push(FieldError::invalid_text(path, domain, why));
+        let detail = "should be a domain with at least two segments separated by dots";
+        errors.push(FieldError::invalid_text(path, domain, detail));
     }
 }

@@ -3,93 +3,96 @@
 //! Source: kubernetes/kubernetes:pkg/apis/core/validation/validation.go `ValidateConfigMap`
 //! `ValidateSecret`, and the same with `Update`.
 
-use crate::api::name_syntax::config_key_faults;
-use crate::api::pods::env_var_resolution::secret_text;
+use crate::api::name_syntax::config_key_errors;
+use crate::api::pods::env_var_resolution::secret_value;
 use crate::api::{ConfigMap, Labels, ObjectMeta, Secret};
 
 use super::FieldError;
 
-/// The most that one object may hold \[bytes\].
+/// The maximum data size of a ConfigMap or Secret in bytes.
 const SIZE_MAX: usize = 1024 * 1024;
-const SEALED: &str = "field is immutable when `immutable` is set";
-/// Whose token a Secret is for.
+const IMMUTABLE_ERROR: &str = "field is immutable when `immutable` is set";
+/// The annotation that names a token Secret's service account.
 const SERVICE_ACCOUNT_NAME: &str = "kubernetes.io/service-account.name";
 
 fn check_keys(data: &Labels, field: &str, errors: &mut Vec<FieldError>) {
     for (key, _) in data.iter() {
-        let faults = config_key_faults(key);
-        let error = |why: &String| FieldError::invalid_text(format!("{field}[{key}]"), key, why);
-        errors.extend(faults.iter().map(error));
+        let details = config_key_errors(key);
+        let error =
+            |detail: &String| FieldError::invalid_text(format!("{field}[{key}]"), key, detail);
+        errors.extend(details.iter().map(error));
     }
 }
 
-fn size(data: &Labels) -> usize {
+fn total_size(data: &Labels) -> usize {
     data.iter().map(|(_, value)| value.len()).sum()
 }
 
-/// What base64 spells in so many letters.
-const fn decoded(letters: usize) -> usize {
-    letters / 4 * 3
+/// Returns the decoded size of base64 data.
+const fn decoded_len(encoded_len: usize) -> usize {
+    encoded_len / 4 * 3
 }
 
-/// Checks a ConfigMap.
 pub(crate) fn check_config_map(map: &ConfigMap, errors: &mut Vec<FieldError>) {
     check_keys(&map.data, "data", errors);
     check_keys(&map.binary_data, "binaryData", errors);
     for (key, _) in map.binary_data.iter().filter(|(key, _)| map.data.get(key).is_some()) {
-        let why = "duplicate of key present in binaryData";
-        errors.push(FieldError::invalid_text(format!("data[{key}]"), key, why));
+        let detail = "duplicate of key present in binaryData";
+        errors.push(FieldError::invalid_text(format!("data[{key}]"), key, detail));
     }
-    if size(&map.data) + decoded(size(&map.binary_data)) > SIZE_MAX {
+    if total_size(&map.data) + decoded_len(total_size(&map.binary_data)) > SIZE_MAX {
         errors.push(FieldError::too_long("", SIZE_MAX));
     }
 }
 
-/// Checks that a sealed ConfigMap stays as it is.
-pub(crate) fn keeps_config_map(new: &ConfigMap, old: &ConfigMap, errors: &mut Vec<FieldError>) {
+/// Also rejects changes to an immutable ConfigMap.
+pub(crate) fn check_config_map_update(
+    new: &ConfigMap,
+    old: &ConfigMap,
+    errors: &mut Vec<FieldError>,
+) {
     check_config_map(new, errors);
     let changed =
         [("data", new.data != old.data), ("binaryData", new.binary_data != old.binary_data)];
-    check_seal((&new.metadata, &old.metadata), &changed, errors);
+    check_immutable((&new.metadata, &old.metadata), &changed, errors);
 }
 
-fn check_seal(
+fn check_immutable(
     (new, old): (&ObjectMeta, &ObjectMeta),
     changed: &[(&str, bool)],
     errors: &mut Vec<FieldError>,
 ) {
-    let is_sealed = |meta: &ObjectMeta| meta.rest.get("immutable") == Some(&true.into());
-    if !is_sealed(old) {
+    let is_immutable = |meta: &ObjectMeta| meta.rest.get("immutable") == Some(&true.into());
+    if !is_immutable(old) {
         return;
     }
-    let broken = [("immutable", !is_sealed(new))];
-    let broken = broken.iter().chain(changed).filter(|(_, broken)| *broken);
-    errors.extend(broken.map(|(field, _)| FieldError::forbidden(*field, SEALED)));
+    let violated = [("immutable", !is_immutable(new))];
+    let violated = violated.iter().chain(changed).filter(|(_, violated)| *violated);
+    errors.extend(violated.map(|(field, _)| FieldError::forbidden(*field, IMMUTABLE_ERROR)));
 }
 
-/// Checks that what logs in at a registry can be read.
-fn check_json(secret: &Secret, key: &str, errors: &mut Vec<FieldError>) {
-    let text = secret_text(secret, key);
+/// Checks that registry credentials are valid JSON.
+fn check_docker_config(secret: &Secret, key: &str, errors: &mut Vec<FieldError>) {
+    let text = secret_value(secret, key);
     if text.is_some_and(|text| serde_json::from_str::<serde_json::Value>(&text).is_err()) {
-        let why = "invalid character";
+        let detail = "invalid character";
         let path = format!("data[{key}]");
-        errors.push(FieldError::invalid(path, "\"<secret contents redacted>\"", why));
+        errors.push(FieldError::invalid(path, "\"<secret contents redacted>\"", detail));
     }
 }
 
-/// Checks a Secret.
 pub(crate) fn check_secret(secret: &Secret, errors: &mut Vec<FieldError>) {
     check_keys(&secret.data, "data", errors);
-    if decoded(size(&secret.data)) > SIZE_MAX {
+    if decoded_len(total_size(&secret.data)) > SIZE_MAX {
         errors.push(FieldError::too_long("data", SIZE_MAX));
     }
     let has = |key: &str| secret.data.get(key).is_some();
-    let mut needs = |keys: &[&str]| {
+    let mut require = |keys: &[&str]| {
         let missing = keys.iter().filter(|key| !has(key));
         errors.extend(missing.map(|key| FieldError::required(format!("data[{key}]"), "")));
     };
     match secret.kind.as_str() {
-        "kubernetes.io/tls" => needs(&["tls.crt", "tls.key"]),
+        "kubernetes.io/tls" => require(&["tls.crt", "tls.key"]),
         "kubernetes.io/ssh-auth" => {
             let key = secret.data.get("ssh-privatekey");
             if key.is_none_or(|key| key.is_empty()) {
@@ -97,15 +100,15 @@ pub(crate) fn check_secret(secret: &Secret, errors: &mut Vec<FieldError>) {
             }
         }
         "kubernetes.io/dockercfg" => {
-            needs(&[".dockercfg"]);
-            check_json(secret, ".dockercfg", errors);
+            require(&[".dockercfg"]);
+            check_docker_config(secret, ".dockercfg", errors);
         }
         "kubernetes.io/dockerconfigjson" => {
-            needs(&[".dockerconfigjson"]);
-            check_json(secret, ".dockerconfigjson", errors);
+            require(&[".dockerconfigjson"]);
+            check_docker_config(secret, ".dockerconfigjson", errors);
         }
         "kubernetes.io/basic-auth" if !has("username") && !has("password") => {
-            needs(&["username", "password"]);
+            require(&["username", "password"]);
         }
         "kubernetes.io/service-account-token" => {
             let owner = secret.metadata.annotations.get(SERVICE_ACCOUNT_NAME);
@@ -118,13 +121,13 @@ pub(crate) fn check_secret(secret: &Secret, errors: &mut Vec<FieldError>) {
     }
 }
 
-/// Checks that a Secret keeps its type, and a sealed one everything.
-pub(crate) fn keeps_secret(new: &Secret, old: &Secret, errors: &mut Vec<FieldError>) {
+/// Also rejects a change of type, and changes to an immutable Secret.
+pub(crate) fn check_secret_update(new: &Secret, old: &Secret, errors: &mut Vec<FieldError>) {
     check_secret(new, errors);
     if new.kind != old.kind {
         errors.push(FieldError::invalid_text("type", &new.kind, "field is immutable"));
     }
-    check_seal((&new.metadata, &old.metadata), &[("data", new.data != old.data)], errors);
+    check_immutable((&new.metadata, &old.metadata), &[("data", new.data != old.data)], errors);
 }
 
 #[cfg(test)]
@@ -137,7 +140,7 @@ mod tests {
     }
 
     #[test]
-    fn keys_are_names_of_files() {
+    fn keys_must_be_valid_file_names() {
         let map = serde_json::from_value(json!({"data": {"a/b": "1", "..": "2", "app.conf": "3"}}));
         let mut errors = Vec::new();
         check_config_map(&map.expect("a ConfigMap"), &mut errors);
@@ -145,7 +148,7 @@ mod tests {
     }
 
     #[test]
-    fn a_secret_holds_what_its_type_needs() {
+    fn tls_secret_requires_certificate_and_key() {
         let secret = json!({"type": "kubernetes.io/tls", "data": {"tls.crt": ""}});
         let mut errors = Vec::new();
         check_secret(&serde_json::from_value(secret).expect("a Secret"), &mut errors);
@@ -153,14 +156,14 @@ mod tests {
     }
 
     #[test]
-    fn what_is_sealed_does_not_change() {
+    fn rejects_changes_to_an_immutable_config_map() {
         let read = |value: &str| -> ConfigMap {
             let json = json!({"metadata": {"name": "c"}, "data": {"a": value}, "immutable": true});
             let object = crate::api::Object::from_json(crate::api::Kind::ConfigMap, json);
             object.expect("a ConfigMap").as_kind::<ConfigMap>().expect("it is one").as_ref().clone()
         };
         let mut errors = Vec::new();
-        keeps_config_map(&read("2"), &read("1"), &mut errors);
+        check_config_map_update(&read("2"), &read("1"), &mut errors);
         assert_eq!(paths(&errors), ["data"]);
     }
 }

@@ -10,180 +10,195 @@ use crate::api::pod::RestartPolicy;
 use crate::api::pod_volumes::Volume;
 use crate::api::{Container, PodSpec};
 
-use super::object_meta::no_label;
-use super::pod_volumes::check_steps;
-use super::volume_mounts::{check_devices, check_mount};
-use super::{FieldError, items, text};
+use super::object_meta::check_dns_label;
+use super::pod_volumes::check_no_backsteps;
+use super::volume_mounts::{check_mount, check_volume_devices};
+use super::{FieldError, indexed_items, str_field};
 
-/// Most rules of a container about its restarts.
+/// The maximum number of restart rules of a container.
 const RULES_MAX: usize = 20;
-/// Most exit codes of a rule.
+/// The maximum number of exit codes in a restart rule.
 const CODES_MAX: usize = 255;
 
-/// Checks what the type of a container has no place for: `left`.
-pub(super) fn check_rest(
+/// Validates the container fields that the `Container` type does not model.
+pub(super) fn check_raw_fields(
     (container, spec): (&Container, &PodSpec),
-    left: Option<&Value>,
+    raw: Option<&Value>,
     at: &dyn Fn() -> String,
     errors: &mut Vec<FieldError>,
 ) {
-    let Some(left) = left.filter(|own| !own.is_null()) else { return };
-    let (policy, known) =
-        (text(left, "terminationMessagePolicy"), ["File", "FallbackToLogsOnError"]);
-    if !policy.is_empty() && !known.contains(&policy) {
+    let Some(raw) = raw.filter(|raw| !raw.is_null()) else { return };
+    let (policy, allowed) =
+        (str_field(raw, "terminationMessagePolicy"), ["File", "FallbackToLogsOnError"]);
+    if !policy.is_empty() && !allowed.contains(&policy) {
         let path = format!("{}.terminationMessagePolicy", at());
-        errors.push(FieldError::not_supported(path, policy, &known));
+        errors.push(FieldError::not_supported(path, policy, &allowed));
     }
-    check_restarts(container, left, at, errors);
-    check_resizes(left, spec.restart_policy == RestartPolicy::Never, at, errors);
-    for (place, mount) in items(left.get("volumeMounts")) {
-        check_mount((container, mount), left, (at, place), errors);
+    check_restart_rules(container, raw, at, errors);
+    check_resize_policy(raw, spec.restart_policy == RestartPolicy::Never, at, errors);
+    for (index, mount) in indexed_items(raw.get("volumeMounts")) {
+        check_mount((container, mount), raw, (at, index), errors);
     }
-    check_devices((container, spec), left, at, errors);
-    check_claims(left, spec, at, errors);
-    check_files(left, spec, at, errors);
+    check_volume_devices((container, spec), raw, at, errors);
+    check_resource_claims(raw, spec, at, errors);
+    check_file_key_refs(raw, spec, at, errors);
 }
 
-/// Who may resize a container, and what it costs.
-fn check_resizes(left: &Value, ends: bool, at: &dyn Fn() -> String, errors: &mut Vec<FieldError>) {
+fn check_resize_policy(
+    raw: &Value,
+    never_restarts: bool,
+    at: &dyn Fn() -> String,
+    errors: &mut Vec<FieldError>,
+) {
     let path = || format!("{}.resizePolicy", at());
     let mut names = Vec::new();
-    for (place, policy) in items(left.get("resizePolicy")) {
-        let name = text(policy, "resourceName");
+    for (index, policy) in indexed_items(raw.get("resizePolicy")) {
+        let name = str_field(policy, "resourceName");
         if names.contains(&name) {
-            errors.push(FieldError::duplicate(format!("{}[{place}]", path()), name));
+            errors.push(FieldError::duplicate(format!("{}[{index}]", path()), name));
         }
         names.push(name);
-        let known: [(&str, &[&str]); 2] = [
+        let allowed: [(&str, &[&str]); 2] = [
             ("resourceName", &["cpu", "memory"]),
             ("restartPolicy", &["NotRequired", "RestartContainer"]),
         ];
-        for (field, known) in known {
-            match text(policy, field) {
+        for (field, allowed) in allowed {
+            match str_field(policy, field) {
                 "" => errors.push(FieldError::required(path(), "")),
-                value if known.contains(&value) => {}
-                value => errors.push(FieldError::not_supported(path(), value, known)),
+                value if allowed.contains(&value) => {}
+                value => errors.push(FieldError::not_supported(path(), value, allowed)),
             }
         }
-        let restart = text(policy, "restartPolicy");
-        if ends && restart != "NotRequired" {
-            let why = "must be 'NotRequired' when `restartPolicy` is 'Never'";
-            errors.push(FieldError::invalid_text(path(), restart, why));
+        let restart = str_field(policy, "restartPolicy");
+        if never_restarts && restart != "NotRequired" {
+            let message = "must be 'NotRequired' when `restartPolicy` is 'Never'";
+            errors.push(FieldError::invalid_text(path(), restart, message));
         }
     }
 }
 
-/// Rules about exit codes complete a policy of the container's own.
-fn check_restarts(
+/// Restart rules require the container to set its own restart policy.
+fn check_restart_rules(
     container: &Container,
-    left: &Value,
+    raw: &Value,
     at: &dyn Fn() -> String,
     errors: &mut Vec<FieldError>,
 ) {
-    let rules: Vec<_> = items(left.get("restartPolicyRules")).collect();
+    let rules: Vec<_> = indexed_items(raw.get("restartPolicyRules")).collect();
     if !rules.is_empty() && container.restart_policy.is_none() {
-        let why = "must specify restartPolicy when restart rules are used";
-        errors.push(FieldError::required(format!("{}.restartPolicy", at()), why));
+        let message = "must specify restartPolicy when restart rules are used";
+        errors.push(FieldError::required(format!("{}.restartPolicy", at()), message));
     }
     if rules.len() > RULES_MAX {
         let path = format!("{}.restartPolicyRules", at());
         errors.push(FieldError::too_many(path, rules.len(), RULES_MAX));
     }
-    for (place, rule) in rules {
-        let path = |field: &str| format!("{}.restartPolicyRules[{place}].{field}", at());
-        let known = ["Restart", "RestartAllContainers"];
-        if !known.contains(&text(rule, "action")) {
-            errors.push(FieldError::not_supported(path("action"), text(rule, "action"), &known));
+    for (index, rule) in rules {
+        let path = |field: &str| format!("{}.restartPolicyRules[{index}].{field}", at());
+        let allowed = ["Restart", "RestartAllContainers"];
+        if !allowed.contains(&str_field(rule, "action")) {
+            errors.push(FieldError::not_supported(
+                path("action"),
+                str_field(rule, "action"),
+                &allowed,
+            ));
         }
         let Some(codes) = rule.get("exitCodes") else {
             errors.push(FieldError::required(path("exitCodes"), "must be specified"));
             continue;
         };
-        let known = ["In", "NotIn"];
-        if !known.contains(&text(codes, "operator")) {
+        let allowed = ["In", "NotIn"];
+        if !allowed.contains(&str_field(codes, "operator")) {
             let path = path("exitCodes.operator");
-            errors.push(FieldError::not_supported(path, text(codes, "operator"), &known));
+            errors.push(FieldError::not_supported(path, str_field(codes, "operator"), &allowed));
         }
-        let count = items(codes.get("values")).count();
+        let count = indexed_items(codes.get("values")).count();
         if count > CODES_MAX {
             errors.push(FieldError::too_many(path("exitCodes.values"), count, CODES_MAX));
         }
     }
 }
 
-/// Variables that stand in a file, which an earlier container has written.
+/// Validates environment variables read from a file that an earlier container wrote.
 ///
 /// Source: as above, `validateFileKeySelector` `validateFileKeyRefVolumes`.
-fn check_files(
-    left: &Value,
+fn check_file_key_refs(
+    raw: &Value,
     spec: &PodSpec,
     at: &dyn Fn() -> String,
     errors: &mut Vec<FieldError>,
 ) {
-    for (place, variable) in items(left.get("env")) {
+    for (index, variable) in indexed_items(raw.get("env")) {
         let Some(file) = variable.pointer("/valueFrom/fileKeyRef") else { continue };
-        let path = |field: &str| format!("{}.env[{place}].valueFrom.fileKeyRef.{field}", at());
+        let path = |field: &str| format!("{}.env[{index}].valueFrom.fileKeyRef.{field}", at());
         for field in ["key", "volumeName", "path"] {
-            if text(file, field).is_empty() {
+            if str_field(file, field).is_empty() {
                 errors.push(FieldError::required(path(field), ""));
             }
         }
-        check_steps(text(file, "path"), &|| path("path"), errors);
-        let name = text(file, "volumeName");
-        // A volume that names no source is an empty folder.
-        let has_none = |place: usize, own: &Volume| {
-            *own == Volume { name: own.name.clone(), ..Volume::default() }
-                && spec.rest.at(&format!("/volumes/{place}")).is_none_or(Value::is_null)
+        check_no_backsteps(str_field(file, "path"), &|| path("path"), errors);
+        let name = str_field(file, "volumeName");
+        // A volume without a source defaults to `emptyDir`.
+        let has_no_source = |index: usize, volume: &Volume| {
+            *volume == Volume { name: volume.name.clone(), ..Volume::default() }
+                && spec.rest.at(&format!("/volumes/{index}")).is_none_or(Value::is_null)
         };
-        match spec.volumes.iter().enumerate().find(|(_, own)| own.name == name) {
-            Some((place, own)) if own.empty_dir.is_some() || has_none(place, own) => {}
+        match spec.volumes.iter().enumerate().find(|(_, volume)| volume.name == name) {
+            Some((index, volume)) if volume.empty_dir.is_some() || has_no_source(index, volume) => {
+            }
             Some(_) => {
-                let why = "referenced volume must be of type emptyDir";
-                errors.push(FieldError::invalid_text(path("volumeName"), name, why));
+                let message = "referenced volume must be of type emptyDir";
+                errors.push(FieldError::invalid_text(path("volumeName"), name, message));
             }
             None => errors.push(FieldError::not_found(path("volumeName"), name)),
         }
     }
 }
 
-/// Devices that the pod has claimed. Source: as above, `validateResourceClaimNames`.
-fn check_claims(
-    left: &Value,
+/// Source: as above, `validateResourceClaimNames`.
+fn check_resource_claims(
+    raw: &Value,
     spec: &PodSpec,
     at: &dyn Fn() -> String,
     errors: &mut Vec<FieldError>,
 ) {
-    let known = || items(spec.rest.get("resourceClaims")).map(|(_, own)| text(own, "name"));
-    for (place, claim) in items(left.pointer("/resources/claims")) {
-        let (name, path) = (text(claim, "name"), format!("{}.resources.claims[{place}]", at()));
-        let request = text(claim, "request");
+    let declared = || {
+        indexed_items(spec.rest.get("resourceClaims")).map(|(_, claim)| str_field(claim, "name"))
+    };
+    for (index, claim) in indexed_items(raw.pointer("/resources/claims")) {
+        let (name, path) =
+            (str_field(claim, "name"), format!("{}.resources.claims[{index}]", at()));
+        let request = str_field(claim, "request");
         if !request.is_empty() && !is_dns1123_label(request) {
-            no_label(format!("{path}.request"), request, errors);
+            check_dns_label(format!("{path}.request"), request, errors);
         }
-        // Who names no request means all of them.
-        let earlier = || items(left.pointer("/resources/claims")).take(place);
-        let is_asked = |wanted: &str| {
-            earlier().any(|(_, own)| text(own, "name") == name && text(own, "request") == wanted)
+        // An entry without a request covers all requests of the claim.
+        let earlier = || indexed_items(raw.pointer("/resources/claims")).take(index);
+        let is_duplicate = |request: &str| {
+            earlier().any(|(_, claim)| {
+                str_field(claim, "name") == name && str_field(claim, "request") == request
+            })
         };
         if name.is_empty() {
             errors.push(FieldError::required(path, ""));
             continue;
         }
-        if is_asked("") || request.is_empty() && earlier().any(|(_, own)| text(own, "name") == name)
+        if is_duplicate("")
+            || request.is_empty() && earlier().any(|(_, claim)| str_field(claim, "name") == name)
         {
             errors.push(FieldError::duplicate(path.clone(), name));
-        } else if is_asked(request) {
+        } else if is_duplicate(request) {
             errors.push(FieldError::duplicate(path.clone(), &format!("{name}/{request}")));
         }
-        if !known().any(|own| own == name) {
-            let all: Vec<&str> = known().collect();
-            let why = "must be one of the names in pod.spec.resourceClaims";
-            let rest = if all.is_empty() {
+        if !declared().any(|claim| claim == name) {
+            let names: Vec<&str> = declared().collect();
+            let message = "must be one of the names in pod.spec.resourceClaims";
+            let rest = if names.is_empty() {
                 " which is empty".into()
             } else {
-                format!(": {}", all.join(", "))
+                format!(": {}", names.join(", "))
             };
-            let detail = format!("{why}{rest}");
+            let detail = format!("{message}{rest}");
             errors.push(FieldError { detail, ..FieldError::not_found(path, name) });
         }
     }
@@ -195,7 +210,7 @@ mod tests {
 
     use crate::api::{Kind, Object, validation};
 
-    fn said(spec: &Value, field: &str, value: Value) -> Vec<String> {
+    fn errors_for(spec: &Value, field: &str, value: Value) -> Vec<String> {
         let mut container = json!({"name": "c", "image": "x"});
         container[field] = value;
         let mut spec = spec.clone();
@@ -203,18 +218,18 @@ mod tests {
         let json = json!({"metadata": {"name": "p", "namespace": "default"}, "spec": spec});
         let mut pod = Object::from_json(Kind::Pod, json).expect("a pod");
         pod.complete();
-        validation::create(&pod).iter().map(ToString::to_string).collect()
+        validation::validate_create(&pod).iter().map(ToString::to_string).collect()
     }
 
     #[test]
-    fn what_a_container_says_must_make_sense() {
+    fn rejects_invalid_probes_restart_rules_and_mounts() {
         let rules = json!([{"action": "Restart", "exitCodes": {"operator": "In", "values": [42]}}]);
         let get = |port: Value| json!({"httpGet": {"path": "/", "port": port}});
         let mount = json!([{"name": "v", "mountPath": "/v", "mountPropagation": "Bidirectional"}]);
         let device = json!([{"name": "v", "devicePath": "/dev/v"}]);
         let resize = json!([{"resourceName": "cpu", "restartPolicy": "RestartContainer"}]);
         let spec = json!({"restartPolicy": "Never", "volumes": [{"name": "v", "emptyDir": {}}]});
-        for (field, value, wanted) in [
+        for (field, value, expected) in [
             ("restartPolicyRules", rules, "must specify restartPolicy when restart rules"),
             ("readinessProbe", get(json!("8080")), "must contain at least one letter (a-z)"),
             ("livenessProbe", get(json!(0)), "must be between 1 and 65535, inclusive"),
@@ -225,10 +240,10 @@ mod tests {
             ("resizePolicy", resize, "must be 'NotRequired' when `restartPolicy` is 'Never'"),
             ("resources", json!({"claims": [{"name": "gpu"}]}), "which is empty"),
         ] {
-            let errors = said(&spec, field, value);
-            assert!(errors.len() == 1 && errors[0].contains(wanted), "{field}: {errors:?}");
+            let errors = errors_for(&spec, field, value);
+            assert!(errors.len() == 1 && errors[0].contains(expected), "{field}: {errors:?}");
         }
-        assert_eq!(said(&spec, "readinessProbe", get(json!("http"))), [""; 0]);
-        assert_eq!(said(&spec, "startupProbe", get(json!(8080))), [""; 0]);
+        assert_eq!(errors_for(&spec, "readinessProbe", get(json!("http"))), [""; 0]);
+        assert_eq!(errors_for(&spec, "startupProbe", get(json!(8080))), [""; 0]);
     }
 }

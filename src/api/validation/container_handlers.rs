@@ -10,10 +10,10 @@ use crate::api::pod_probes::LifecycleHandler;
 use crate::api::{Container, IntOrString};
 
 use super::FieldError;
-use super::pod_cross_field::check_one_way;
-use super::probe_targets::{check_get, check_target};
+use super::pod_cross_field::check_exactly_one_handler;
+use super::probe_targets::{check_http_get, check_port_number_or_name};
 
-/// Signals of Linux that can end a container.
+/// The valid stop signals on Linux.
 const SIGNALS: [&str; 65] = [
     "SIGABRT",
     "SIGALRM",
@@ -82,23 +82,24 @@ const SIGNALS: [&str; 65] = [
     "SIGXFSZ",
 ];
 
-/// Checks the hooks of a container; `left` is what its type has no place for.
+/// Validates lifecycle hooks. `raw` holds the fields that `Container` does not model.
 pub(super) fn check_hooks(
     container: &Container,
     (grace, os): (i64, &str),
-    left: Option<&Value>,
+    raw: Option<&Value>,
     at: &dyn Fn() -> String,
     errors: &mut Vec<FieldError>,
 ) {
     for (field, hook) in [("postStart", container.post_start()), ("preStop", container.pre_stop())]
     {
         let path = || format!("{}.lifecycle.{field}", at());
-        let tcp = left.and_then(|own| own.pointer(&format!("/lifecycle/{field}/tcpSocket")));
+        let tcp = raw.and_then(|raw| raw.pointer(&format!("/lifecycle/{field}/tcpSocket")));
         if let Some(hook) = hook {
             check_hook((hook, tcp), grace, &path, errors);
         }
     }
-    if let Some(signal) = container.lifecycle.as_ref().and_then(|own| own.stop_signal.as_ref()) {
+    if let Some(signal) = container.lifecycle.as_ref().and_then(|hooks| hooks.stop_signal.as_ref())
+    {
         check_signal(signal, os, format!("{}.lifecycle.stopSignal", at()), errors);
     }
     let probes = [
@@ -107,35 +108,35 @@ pub(super) fn check_hooks(
         ("startupProbe", &container.startup_probe),
     ];
     for (field, probe) in probes {
-        let grace = probe.as_ref().and_then(|own| own.termination_grace_period_seconds);
+        let grace = probe.as_ref().and_then(|probe| probe.termination_grace_period_seconds);
         let Some(seconds) = grace else { continue };
-        for (wrong, why) in [
+        for (failed, detail) in [
             (seconds <= 0, "must be greater than 0"),
             (field == "readinessProbe", "must not be set for readinessProbes"),
         ] {
-            if wrong {
+            if failed {
                 let path = format!("{}.{field}.terminationGracePeriodSeconds", at());
-                errors.push(FieldError::invalid(path, seconds.to_string(), why));
+                errors.push(FieldError::invalid(path, seconds.to_string(), detail));
             }
         }
     }
 }
 
-/// Which signals end a container depends on the system.
+/// The valid stop signals depend on the operating system.
 ///
 /// Source: kubernetes/kubernetes:pkg/apis/core/validation/validation.go `validateStopSignal`.
 fn check_signal(signal: &str, os: &str, path: String, errors: &mut Vec<FieldError>) {
-    let known: &[&str] = match os {
+    let allowed: &[&str] = match os {
         "" => {
-            let why = "may not be set for containers with empty `spec.os.name`";
-            return errors.push(FieldError::forbidden(path, why));
+            let detail = "may not be set for containers with empty `spec.os.name`";
+            return errors.push(FieldError::forbidden(path, detail));
         }
         "windows" => &["SIGKILL", "SIGTERM"],
         "linux" => &SIGNALS,
         _ => return,
     };
-    if !known.contains(&signal) {
-        errors.push(FieldError::not_supported(path, signal, known));
+    if !allowed.contains(&signal) {
+        errors.push(FieldError::not_supported(path, signal, allowed));
     }
 }
 
@@ -145,31 +146,31 @@ fn check_hook(
     at: &dyn Fn() -> String,
     errors: &mut Vec<FieldError>,
 ) {
-    let ways = [
+    let actions = [
         ("exec", hook.exec.is_some()),
         ("httpGet", hook.http_get.is_some()),
         ("tcpSocket", tcp.is_some()),
         ("sleep", hook.sleep.is_some()),
     ];
-    check_one_way(&ways, at, errors);
-    if hook.exec.as_ref().is_some_and(|own| own.command.is_empty()) {
+    check_exactly_one_handler(&actions, at, errors);
+    if hook.exec.as_ref().is_some_and(|action| action.command.is_empty()) {
         errors.push(FieldError::required(format!("{}.exec.command", at()), ""));
     }
-    if let Some(own) = &hook.http_get {
-        check_get(own, &|| format!("{}.httpGet", at()), errors);
+    if let Some(action) = &hook.http_get {
+        check_http_get(action, &|| format!("{}.httpGet", at()), errors);
     }
-    if let Some(own) = tcp {
-        let port = own.get("port").and_then(|port| IntOrString::deserialize(port).ok());
+    if let Some(action) = tcp {
+        let port = action.get("port").and_then(|port| IntOrString::deserialize(port).ok());
         let port = port.unwrap_or(IntOrString::Int(0));
-        check_target(&port, &|| format!("{}.tcpSocket.port", at()), errors);
+        check_port_number_or_name(&port, &|| format!("{}.tcpSocket.port", at()), errors);
     }
-    if let Some(sleep) = hook.sleep.filter(|own| !(0..=grace).contains(&own.seconds)) {
-        let why =
+    if let Some(sleep) = hook.sleep.filter(|action| !(0..=grace).contains(&action.seconds)) {
+        let detail =
             format!("must be non-negative and less than terminationGracePeriodSeconds ({grace})");
         errors.push(FieldError::invalid(
             format!("{}.sleep", at()),
             sleep.seconds.to_string(),
-            &why,
+            &detail,
         ));
     }
 }

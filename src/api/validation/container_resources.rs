@@ -7,17 +7,17 @@ use crate::api::pod::ResourceRequirements;
 use crate::api::{Container, Quantity, ResourceList};
 
 use super::FieldError;
-use super::object_meta::check_key;
+use super::object_meta::check_label_key;
 
 const NANO: i128 = 1_000_000_000;
-pub(super) const STANDARD: &str = "must be a standard resource type or fully qualified";
-const FOR_CONTAINERS: &str = "must be a standard resource for containers";
+pub(super) const NOT_STANDARD_ERROR: &str = "must be a standard resource type or fully qualified";
+const NOT_FOR_CONTAINERS_ERROR: &str = "must be a standard resource for containers";
 
 fn is_huge_page(name: &str) -> bool {
     name.starts_with("hugepages-")
 }
 
-/// Whether Kubernetes itself has named it.
+/// Whether Kubernetes itself defines the resource.
 fn is_native(name: &str) -> bool {
     !name.contains('/') || name.contains("kubernetes.io/")
 }
@@ -27,7 +27,6 @@ fn can_be_overcommitted(name: &str) -> bool {
     is_native(name) && !is_huge_page(name)
 }
 
-/// Checks the resources of a container.
 pub(super) fn check_resources(
     container: &Container,
     at: &dyn Fn() -> String,
@@ -36,27 +35,33 @@ pub(super) fn check_resources(
     let resources = &container.resources;
     for (field, list) in [("limits", &resources.limits), ("requests", &resources.requests)] {
         for (name, amount) in list {
-            check_one(name, amount, &|| format!("{}.resources.{field}[{name}]", at()), errors);
+            check_resource_quantity(
+                name,
+                amount,
+                &|| format!("{}.resources.{field}[{name}]", at()),
+                errors,
+            );
         }
     }
     check_requests(resources, at, errors);
     let names = || resources.limits.iter().chain(&resources.requests).map(|(name, _)| name);
-    if names().any(|own| is_huge_page(own)) && !names().any(|own| *own == "cpu" || *own == "memory")
+    if names().any(|name| is_huge_page(name))
+        && !names().any(|name| *name == "cpu" || *name == "memory")
     {
-        let why = "HugePages require cpu or memory";
-        errors.push(FieldError::forbidden(format!("{}.resources", at()), why));
+        let detail = "HugePages require cpu or memory";
+        errors.push(FieldError::forbidden(format!("{}.resources", at()), detail));
     }
 }
 
-/// Checks what running a pod costs besides its containers.
+/// Validates the pod overhead.
 pub(super) fn check_overhead(amounts: &ResourceList, path: &str, errors: &mut Vec<FieldError>) {
     for (name, amount) in amounts {
-        check_one(name, amount, &|| format!("{path}[{name}]"), errors);
+        check_resource_quantity(name, amount, &|| format!("{path}[{name}]"), errors);
     }
 }
 
-/// Checks one amount and its name.
-pub(super) fn check_one(
+/// Validates a resource name and its quantity.
+pub(super) fn check_resource_quantity(
     name: &str,
     amount: &Quantity,
     at: &dyn Fn() -> String,
@@ -64,33 +69,33 @@ pub(super) fn check_one(
 ) {
     check_resource_name(name, at, errors);
     if amount.nano < 0 {
-        let why = "must be greater than or equal to 0";
-        errors.push(FieldError::invalid_text(at(), &amount.to_string(), why));
+        let detail = "must be greater than or equal to 0";
+        errors.push(FieldError::invalid_text(at(), &amount.to_string(), detail));
     }
     if !is_native(name) && amount.nano % NANO != 0 {
         errors.push(FieldError::invalid_text(at(), &amount.to_string(), "must be an integer"));
     }
-    let page =
-        name.strip_prefix("hugepages-").map(|own| own.parse().map_or(0, |it: Quantity| it.nano));
+    let page = name
+        .strip_prefix("hugepages-")
+        .map(|suffix| suffix.parse().map_or(0, |size: Quantity| size.nano));
     if page.is_some_and(|page| page <= 0 || page % NANO != 0 || amount.nano % page != 0) {
-        let why = format!("{amount} is not positive integer multiple of {name}");
-        errors.push(FieldError::invalid_text(at(), &amount.to_string(), &why));
+        let detail = format!("{amount} is not positive integer multiple of {name}");
+        errors.push(FieldError::invalid_text(at(), &amount.to_string(), &detail));
     }
 }
 
-/// Checks the name of what a container may ask for. Source: the same file,
-/// `ValidateContainerResourceName`.
+/// Source: the same file, `ValidateContainerResourceName`.
 pub(super) fn check_resource_name(
     name: &str,
     at: &dyn Fn() -> String,
     errors: &mut Vec<FieldError>,
 ) {
-    let known = ["cpu", "memory", "ephemeral-storage"].contains(&name) || is_huge_page(name);
-    if !known && !name.contains('/') {
-        errors.push(FieldError::invalid_text(at(), name, STANDARD));
-        errors.push(FieldError::invalid_text(at(), name, FOR_CONTAINERS));
-    } else if !known {
-        check_key(name, &at(), errors);
+    let standard = ["cpu", "memory", "ephemeral-storage"].contains(&name) || is_huge_page(name);
+    if !standard && !name.contains('/') {
+        errors.push(FieldError::invalid_text(at(), name, NOT_STANDARD_ERROR));
+        errors.push(FieldError::invalid_text(at(), name, NOT_FOR_CONTAINERS_ERROR));
+    } else if !standard {
+        check_label_key(name, &at(), errors);
     }
 }
 
@@ -103,16 +108,16 @@ fn check_requests(
         let path = || format!("{}.resources.requests", at());
         match resources.limits.get(name) {
             Some(limit) if request != limit && !can_be_overcommitted(name) => {
-                let why = format!("must be equal to {name} limit of {limit}");
-                errors.push(FieldError::invalid_text(path(), &request.to_string(), &why));
+                let detail = format!("must be equal to {name} limit of {limit}");
+                errors.push(FieldError::invalid_text(path(), &request.to_string(), &detail));
             }
             Some(limit) if request > limit => {
-                let why = format!("must be less than or equal to {name} limit of {limit}");
-                errors.push(FieldError::invalid_text(path(), &request.to_string(), &why));
+                let detail = format!("must be less than or equal to {name} limit of {limit}");
+                errors.push(FieldError::invalid_text(path(), &request.to_string(), &detail));
             }
             None if !can_be_overcommitted(name) => {
-                let why = "Limit must be set for non overcommitable resources";
-                errors.push(FieldError::required(format!("{}.resources.limits", at()), why));
+                let detail = "Limit must be set for non overcommitable resources";
+                errors.push(FieldError::required(format!("{}.resources.limits", at()), detail));
             }
             Some(_) | None => {}
         }

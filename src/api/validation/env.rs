@@ -8,18 +8,18 @@ use serde_json::Value;
 
 use crate::api::Container;
 use crate::api::name_syntax::{
-    config_key_faults, is_dns1123_subdomain, label_key_faults, without_last_dash,
+    config_key_errors, is_dns1123_subdomain, label_key_errors, mask_trailing_dash,
 };
 use crate::api::pod_env::{EnvFromSource, EnvVar, EnvVarSource, KeySelector};
 
 use super::FieldError;
-use super::object_meta::no_subdomain;
-use super::pod_volumes::check_version;
+use super::object_meta::check_dns_subdomain;
+use super::pod_volumes::check_field_ref_version;
 
-const NAME: &str = "a valid environment variable name must consist only of printable ASCII characters other than '='";
-const TWO: &str = "may not have more than one field specified at a time";
+const NAME_ERROR: &str = "a valid environment variable name must consist only of printable ASCII characters other than '='";
+const MULTIPLE_SOURCES_ERROR: &str = "may not have more than one field specified at a time";
 
-/// Fields of a pod that its variables can have.
+/// The pod fields that environment variables can reference.
 const FIELDS: [&str; 9] = [
     "metadata.name",
     "metadata.namespace",
@@ -31,7 +31,7 @@ const FIELDS: [&str; 9] = [
     "status.podIP",
     "status.podIPs",
 ];
-/// Fields of a pod that files can have.
+/// The pod fields that downward API volumes can reference.
 pub(super) const FILE_FIELDS: [&str; 5] = [
     "metadata.annotations",
     "metadata.labels",
@@ -48,10 +48,10 @@ const RESOURCES: [&str; 6] = [
     "requests.memory",
 ];
 
-/// Fields of pods that can be told at all.
+/// All pod fields that the downward API recognizes.
 ///
 /// Source: kubernetes/kubernetes:pkg/apis/core/pods/helpers.go `ConvertDownwardAPIFieldLabel`.
-const LABELS: [&str; 14] = [
+const DOWNWARD_API_FIELDS: [&str; 14] = [
     "metadata.annotations",
     "metadata.labels",
     "metadata.name",
@@ -67,39 +67,39 @@ const LABELS: [&str; 14] = [
     "status.podIP",
     "status.podIPs",
 ];
-/// Units of what is counted in bytes.
-const UNITS: [&str; 13] =
+/// The divisors allowed for resources measured in bytes.
+const BYTE_DIVISORS: [&str; 13] =
     ["1", "1k", "1M", "1G", "1T", "1P", "1E", "1Ki", "1Mi", "1Gi", "1Ti", "1Pi", "1Ei"];
 
-/// Checks the variables of a container; `left` is what its type has no place for.
+/// Validates a container's environment. `raw` holds the fields that `Container` does not model.
 pub(super) fn check_environment(
     container: &Container,
-    left: Option<&Value>,
+    raw: Option<&Value>,
     at: &dyn Fn() -> String,
     errors: &mut Vec<FieldError>,
 ) {
-    for (place, variable) in container.env.iter().enumerate() {
-        let path = || format!("{}.env[{place}]", at());
+    for (index, variable) in container.env.iter().enumerate() {
+        let path = || format!("{}.env[{index}]", at());
         check_name(&variable.name, &|| format!("{}.name", path()), errors);
         if let Some(from) = &variable.value_from {
-            let other = left.and_then(|own| own.pointer(&format!("/env/{place}/valueFrom")));
-            check_from(variable, (from, other.is_some()), &path, errors);
+            let other = raw.and_then(|raw| raw.pointer(&format!("/env/{index}/valueFrom")));
+            check_value_from(variable, (from, other.is_some()), &path, errors);
         }
     }
-    for (place, from) in container.env_from.iter().enumerate() {
-        check_all_from((from, place), &|| format!("{}.envFrom", at()), errors);
+    for (index, from) in container.env_from.iter().enumerate() {
+        check_env_from((from, index), &|| format!("{}.envFrom", at()), errors);
     }
 }
 
 fn check_name(name: &str, at: &dyn Fn() -> String, errors: &mut Vec<FieldError>) {
     if name.is_empty() {
         errors.push(FieldError::required(at(), ""));
-    } else if !name.bytes().all(|letter| (b' '..=b'~').contains(&letter) && letter != b'=') {
-        errors.push(FieldError::invalid_text(at(), name, NAME));
+    } else if !name.bytes().all(|byte| (b' '..=b'~').contains(&byte) && byte != b'=') {
+        errors.push(FieldError::invalid_text(at(), name, NAME_ERROR));
     }
 }
 
-fn check_from(
+fn check_value_from(
     variable: &EnvVar,
     (from, has_other): (&EnvVarSource, bool),
     at: &dyn Fn() -> String,
@@ -114,87 +114,97 @@ fn check_from(
         has_other,
     ];
     if let Some(field) = &from.field_ref {
-        check_version(&field.api_version, &|| path(""), errors);
-        check_field(&field.field_path, &FIELDS, &path(".fieldRef"), errors);
+        check_field_ref_version(&field.api_version, &|| path(""), errors);
+        check_field_ref(&field.field_path, &FIELDS, &path(".fieldRef"), errors);
     }
-    if let Some(own) = &from.resource_field_ref {
-        let divisor = own.divisor.map(|it| it.to_string());
-        check_resource(&own.resource, divisor.as_deref(), &path(".resourceFieldRef"), errors);
+    if let Some(selector) = &from.resource_field_ref {
+        let divisor = selector.divisor.map(|amount| amount.to_string());
+        check_resource_ref(
+            &selector.resource,
+            divisor.as_deref(),
+            &path(".resourceFieldRef"),
+            errors,
+        );
     }
     if let Some(key) = &from.config_map_key_ref {
-        check_key_of(key, &path(".configMapKeyRef"), errors);
+        check_key_selector(key, &path(".configMapKeyRef"), errors);
     }
     if let Some(key) = &from.secret_key_ref {
-        check_key_of(key, &path(".secretKeyRef"), errors);
+        check_key_selector(key, &path(".secretKeyRef"), errors);
     }
-    let count = sources.into_iter().filter(|there| *there).count();
-    let why = if count == 0 {
+    let count = sources.into_iter().filter(|set| *set).count();
+    let detail = if count == 0 {
         "must specify one of: `fieldRef`, `resourceFieldRef`, `configMapKeyRef`, `secretKeyRef` or `fileKeyRef`"
     } else if !variable.value.is_empty() {
         "may not be specified when `value` is not empty"
     } else if count > 1 {
-        TWO
+        MULTIPLE_SOURCES_ERROR
     } else {
         return;
     };
-    errors.push(FieldError::invalid_text(path(""), "", why));
+    errors.push(FieldError::invalid_text(path(""), "", detail));
 }
 
-fn check_key_of(key: &KeySelector, path: &str, errors: &mut Vec<FieldError>) {
+fn check_key_selector(key: &KeySelector, path: &str, errors: &mut Vec<FieldError>) {
     if !is_dns1123_subdomain(&key.name) {
-        no_subdomain(format!("{path}.name"), &key.name, errors);
+        check_dns_subdomain(format!("{path}.name"), &key.name, errors);
     }
     if key.key.is_empty() {
         errors.push(FieldError::required(format!("{path}.key"), ""));
     }
-    let faults = if key.key.is_empty() { Vec::new() } else { config_key_faults(&key.key) };
-    let error = |why: &String| FieldError::invalid_text(format!("{path}.key"), &key.key, why);
-    errors.extend(faults.iter().map(error));
+    let details = if key.key.is_empty() { Vec::new() } else { config_key_errors(&key.key) };
+    let error = |detail: &String| FieldError::invalid_text(format!("{path}.key"), &key.key, detail);
+    errors.extend(details.iter().map(error));
 }
 
-fn check_all_from(
-    (from, place): (&EnvFromSource, usize),
+fn check_env_from(
+    (from, index): (&EnvFromSource, usize),
     at: &dyn Fn() -> String,
     errors: &mut Vec<FieldError>,
 ) {
-    let path = |field: &str| format!("{}[{place}].{field}", at());
+    let path = |field: &str| format!("{}[{index}].{field}", at());
     if !from.prefix.is_empty() {
         check_name(&from.prefix, &|| path("prefix"), errors);
     }
     let sources = [("configMapRef", &from.config_map_ref), ("secretRef", &from.secret_ref)];
     for (field, source) in sources {
-        let Some(name) = source.as_ref().map(|own| &own.name) else { continue };
+        let Some(name) = source.as_ref().map(|source| &source.name) else { continue };
         if name.is_empty() {
             errors.push(FieldError::required(path(&format!("{field}.name")), ""));
-        } else if !is_dns1123_subdomain(&without_last_dash(name)) {
-            // Upstream holds these names to the rule of beginnings of names.
-            no_subdomain(path(&format!("{field}.name")), name, errors);
+        } else if !is_dns1123_subdomain(&mask_trailing_dash(name)) {
+            // Upstream validates these names as name prefixes.
+            check_dns_subdomain(path(&format!("{field}.name")), name, errors);
         }
     }
-    let why = match (&from.config_map_ref, &from.secret_ref) {
+    let detail = match (&from.config_map_ref, &from.secret_ref) {
         (None, None) => "must specify one of: `configMapRef` or `secretRef`",
-        (Some(_), Some(_)) => TWO,
+        (Some(_), Some(_)) => MULTIPLE_SOURCES_ERROR,
         _ => return,
     };
-    // Upstream leaves the place in the list out.
-    errors.push(FieldError::invalid_text(at(), "", why));
+    // Upstream omits the list index from the path.
+    errors.push(FieldError::invalid_text(at(), "", detail));
 }
 
-/// Checks the name of a pod's field.
-pub(super) fn check_field(field: &str, known: &[&str], path: &str, errors: &mut Vec<FieldError>) {
-    let own = || format!("{path}.fieldPath");
+/// Validates the path of a `fieldRef`.
+pub(super) fn check_field_ref(
+    field: &str,
+    allowed: &[&str],
+    path: &str,
+    errors: &mut Vec<FieldError>,
+) {
+    let field_path = || format!("{path}.fieldPath");
     if field.is_empty() {
-        return errors.push(FieldError::required(own(), ""));
+        return errors.push(FieldError::required(field_path(), ""));
     }
-    let unknown = |what: &str| {
-        let why = format!("error converting fieldPath: field label {what}: {field}");
-        FieldError::invalid_text(own(), field, &why)
+    let unknown = |problem: &str| {
+        let detail = format!("error converting fieldPath: field label {problem}: {field}");
+        FieldError::invalid_text(field_path(), field, &detail)
     };
-    let Some((map, key)) = field.strip_suffix("']").and_then(|own| own.split_once("['")) else {
-        if !LABELS.contains(&field) {
+    let Some((map, key)) = field.strip_suffix("']").and_then(|rest| rest.split_once("['")) else {
+        if !DOWNWARD_API_FIELDS.contains(&field) {
             errors.push(unknown("not supported"));
-        } else if !known.contains(&field) {
-            errors.push(FieldError::not_supported(own(), field, known));
+        } else if !allowed.contains(&field) {
+            errors.push(FieldError::not_supported(field_path(), field, allowed));
         }
         return;
     };
@@ -203,12 +213,12 @@ pub(super) fn check_field(field: &str, known: &[&str], path: &str, errors: &mut 
         "metadata.labels" => key.to_owned(),
         _ => return errors.push(unknown("does not support subscript")),
     };
-    let faults = label_key_faults(&key);
-    errors.extend(faults.iter().map(|fault| FieldError::invalid_text(path, &key, fault)));
+    let details = label_key_errors(&key);
+    errors.extend(details.iter().map(|detail| FieldError::invalid_text(path, &key, detail)));
 }
 
-/// Checks the name of a container's request or limit, and the unit in which it is told.
-pub(super) fn check_resource(
+/// Validates the resource name and divisor of a `resourceFieldRef`.
+pub(super) fn check_resource_ref(
     resource: &str,
     divisor: Option<&str>,
     path: &str,
@@ -218,7 +228,7 @@ pub(super) fn check_resource(
     let path = format!("{path}.resource");
     let is_huge = ["limits.hugepages-", "requests.hugepages-"]
         .iter()
-        .any(|start| resource.starts_with(start));
+        .any(|prefix| resource.starts_with(prefix));
     if resource.is_empty() {
         errors.push(FieldError::required(path, ""));
     } else if !is_huge && !RESOURCES.contains(&resource) {
@@ -229,16 +239,17 @@ pub(super) fn check_resource(
 /// Source: as above, `validateContainerResourceDivisor`.
 fn check_divisor(resource: &str, divisor: &str, path: String, errors: &mut Vec<FieldError>) {
     let name = resource.trim_start_matches("limits.").trim_start_matches("requests.");
-    let (known, what): (&[&str], _) = match name {
+    let (allowed, label): (&[&str], _) = match name {
         "cpu" => (&["1m", "1"], "cpu"),
-        "memory" => (&UNITS, "memory"),
-        "ephemeral-storage" => (&UNITS, "local ephemeral storage"),
-        _ if name.starts_with("hugepages-") => (&UNITS, "hugepages"),
+        "memory" => (&BYTE_DIVISORS, "memory"),
+        "ephemeral-storage" => (&BYTE_DIVISORS, "local ephemeral storage"),
+        _ if name.starts_with("hugepages-") => (&BYTE_DIVISORS, "hugepages"),
         _ => return,
     };
-    if divisor != "0" && !known.contains(&divisor) {
-        let units = if name == "cpu" { known.join(" and ") } else { known.join(", ") };
-        let why = format!("only divisor's values {units} are supported with the {what} resource");
-        errors.push(FieldError::invalid_text(path, resource, &why));
+    if divisor != "0" && !allowed.contains(&divisor) {
+        let units = if name == "cpu" { allowed.join(" and ") } else { allowed.join(", ") };
+        let detail =
+            format!("only divisor's values {units} are supported with the {label} resource");
+        errors.push(FieldError::invalid_text(path, resource, &detail));
     }
 }

@@ -7,27 +7,28 @@ use serde_json::Value;
 use crate::api::Event;
 
 use super::FieldError;
-use super::object_meta::{check_key, no_subdomain};
+use super::object_meta::{check_dns_subdomain, check_label_key};
 
-/// The version whose Events are held to more rules.
-pub(super) const STRICT: &str = "events.k8s.io/v1";
+/// The API version with stricter Event validation.
+pub(super) const STRICT_API_VERSION: &str = "events.k8s.io/v1";
 
-/// The rules for Events of both versions. One with an `eventTime` is of the newer form.
+/// The validation shared by both API versions. An Event with an `eventTime` is new-style.
 ///
 /// Source: `legacyValidateEvent`.
 pub(crate) fn check(event: &Event, errors: &mut Vec<FieldError>) {
-    let (rest, own) = (&event.metadata.rest, event.metadata.namespace.as_str());
-    let (about, is_newer) = (&event.involved_object.namespace, rest.get("eventTime").is_some());
-    let fits = if about.is_empty() {
-        own == "default" || is_newer && own == "kube-system"
+    let (rest, namespace) = (&event.metadata.rest, event.metadata.namespace.as_str());
+    let (object_ns, is_new_style) =
+        (&event.involved_object.namespace, rest.get("eventTime").is_some());
+    let valid = if object_ns.is_empty() {
+        namespace == "default" || is_new_style && namespace == "kube-system"
     } else {
-        is_newer || about == own
+        is_new_style || object_ns == namespace
     };
-    if !fits {
-        let why = "does not match event.namespace";
-        errors.push(FieldError::invalid_text("involvedObject.namespace", about, why));
+    if !valid {
+        let detail = "does not match event.namespace";
+        errors.push(FieldError::invalid_text("involvedObject.namespace", object_ns, detail));
     }
-    if !is_newer {
+    if !is_new_style {
         return;
     }
     for field in ["reportingComponent", "reportingInstance", "action"] {
@@ -38,30 +39,30 @@ pub(crate) fn check(event: &Event, errors: &mut Vec<FieldError>) {
     if event.reason.is_empty() {
         errors.push(FieldError::required("reason", ""));
     }
-    let said = |field: &str| rest.get(field).and_then(Value::as_str).unwrap_or_default();
-    if !said("reportingComponent").is_empty() {
-        check_key(said("reportingComponent"), "reportingComponent", errors);
+    let raw = |field: &str| rest.get(field).and_then(Value::as_str).unwrap_or_default();
+    if !raw("reportingComponent").is_empty() {
+        check_label_key(raw("reportingComponent"), "reportingComponent", errors);
     }
-    for (field, text, most) in [
-        ("reportingInstance", said("reportingInstance"), 128),
-        ("action", said("action"), 128),
+    for (field, text, max) in [
+        ("reportingInstance", raw("reportingInstance"), 128),
+        ("action", raw("action"), 128),
         ("reason", event.reason.as_str(), 128),
         ("message", event.message.as_str(), 1024),
     ] {
-        if text.len() > most {
-            let why = format!("can have at most {most} characters");
-            errors.push(FieldError::invalid_text(field, "", &why));
+        if text.len() > max {
+            let detail = format!("can have at most {max} characters");
+            errors.push(FieldError::invalid_text(field, "", &detail));
         }
     }
 }
 
-/// What [`STRICT`] demands besides: the newer form, and nothing of the older one.
+/// The additional rules of [`STRICT_API_VERSION`]: new-style fields are required and legacy ones forbidden.
 ///
 /// Source: `ValidateEventCreate`, `validateV1EventSeries`.
-pub(super) fn check_strictly(event: &Event, errors: &mut Vec<FieldError>) {
+pub(super) fn check_strict(event: &Event, errors: &mut Vec<FieldError>) {
     let rest = &event.metadata.rest;
     if !event.metadata.name.is_empty() {
-        no_subdomain("metadata.name", &event.metadata.name, errors);
+        check_dns_subdomain("metadata.name", &event.metadata.name, errors);
     }
     if let Some(series) = rest.get("series") {
         if series.get("count").and_then(Value::as_i64).unwrap_or(0) < 2 {
@@ -74,13 +75,13 @@ pub(super) fn check_strictly(event: &Event, errors: &mut Vec<FieldError>) {
     if rest.get("eventTime").is_none() {
         errors.push(FieldError::required("eventTime", ""));
     }
-    let older = [
+    let legacy = [
         ("firstTimestamp", event.first_timestamp.is_some()),
         ("lastTimestamp", event.last_timestamp.is_some()),
         ("count", event.count != 0),
         ("source", !event.source.component.is_empty() || !event.source.host.is_empty()),
     ];
-    for (field, _) in older.into_iter().filter(|(_, is_set)| *is_set) {
+    for (field, _) in legacy.into_iter().filter(|(_, is_set)| *is_set) {
         errors.push(FieldError::invalid_text(field, "", "needs to be unset"));
     }
 }

@@ -6,37 +6,37 @@ use std::fmt;
 
 use serde::Serialize;
 
-/// What is wrong with a field.
+/// The type of a validation error.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum ErrorType {
-    /// It is missing.
+    /// A required field is missing.
     Required,
-    /// It is there, but not so.
+    /// The value is invalid.
     Invalid,
-    /// It is none of the values that there are.
+    /// The value is not one of the supported values.
     NotSupported,
-    /// It is there twice.
+    /// The value must be unique but is repeated.
     Duplicate,
-    /// It names something that is not there.
+    /// The value refers to something that does not exist.
     NotFound,
-    /// It may not be there, or may not change.
+    /// The field may not be set or changed.
     Forbidden,
-    /// It is longer than allowed.
+    /// The value is too long.
     TooLong,
-    /// It has more items than allowed.
+    /// The list has too many items.
     TooMany,
 }
 
-/// One error at one field. `Display` gives Kubernetes' text.
+/// A validation error for one field. `Display` prints Kubernetes' message.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct FieldError {
-    /// Where: `spec.containers[0].name`.
+    /// The field path, such as `spec.containers[0].name`.
     pub path: String,
-    /// What sort of error.
+    /// The type of error.
     pub kind: ErrorType,
-    /// The value, as the message shows it (texts in quotes); empty where none is shown.
+    /// The formatted value, with strings quoted. Empty if the message omits it.
     pub value: String,
-    /// A sentence.
+    /// A human-readable explanation.
     pub detail: String,
 }
 
@@ -45,65 +45,65 @@ impl FieldError {
         FieldError { path: path.into(), kind, value, detail }
     }
 
-    /// A missing field; `detail` may be empty.
+    /// Creates an error for a missing field. `detail` may be empty.
     #[must_use]
     pub fn required(path: impl Into<String>, detail: &str) -> Self {
         FieldError::new(path, ErrorType::Required, String::new(), detail.to_owned())
     }
 
-    /// A wrong value, shown as it is; an empty one is not shown.
+    /// Creates an error for an invalid value, which is printed verbatim unless it is empty.
     #[must_use]
     pub fn invalid(path: impl Into<String>, value: impl Into<String>, detail: &str) -> Self {
         FieldError::new(path, ErrorType::Invalid, value.into(), detail.to_owned())
     }
 
-    /// A wrong list or object, shown as JSON.
+    /// Creates an error for an invalid value, printed as JSON.
     #[must_use]
     pub fn invalid_json(path: impl Into<String>, value: &impl Serialize, detail: &str) -> Self {
         FieldError::invalid(path, serde_json::to_string(value).unwrap_or_default(), detail)
     }
 
-    /// A wrong text, shown in quotes.
+    /// Creates an error for an invalid string, printed in quotes.
     #[must_use]
     pub fn invalid_text(path: impl Into<String>, value: &str, detail: &str) -> Self {
         FieldError::invalid(path, format!("{value:?}"), detail)
     }
 
-    /// A text that is none of those that there are.
+    /// Creates an error for a value that is not in `supported`.
     #[must_use]
     pub fn not_supported(path: impl Into<String>, value: &str, supported: &[&str]) -> Self {
-        let listed: Vec<String> = supported.iter().map(|known| format!("{known:?}")).collect();
+        let listed: Vec<String> = supported.iter().map(|option| format!("{option:?}")).collect();
         let detail = format!("supported values: {}", listed.join(", "));
         FieldError::new(path, ErrorType::NotSupported, format!("{value:?}"), detail)
     }
 
-    /// A text that stands there already.
+    /// Creates an error for a duplicate value.
     #[must_use]
     pub fn duplicate(path: impl Into<String>, value: &str) -> Self {
         FieldError::new(path, ErrorType::Duplicate, format!("{value:?}"), String::new())
     }
 
-    /// The name of something that is not there.
+    /// Creates an error for a reference to something that does not exist.
     #[must_use]
     pub fn not_found(path: impl Into<String>, value: &str) -> Self {
         FieldError::new(path, ErrorType::NotFound, format!("{value:?}"), String::new())
     }
 
-    /// A text of more than `most` bytes.
+    /// Creates an error for a string longer than `max` bytes.
     #[must_use]
-    pub fn too_long(path: impl Into<String>, most: usize) -> Self {
-        let detail = format!("may not be more than {most} bytes");
+    pub fn too_long(path: impl Into<String>, max: usize) -> Self {
+        let detail = format!("may not be more than {max} bytes");
         FieldError::new(path, ErrorType::TooLong, String::new(), detail)
     }
 
-    /// A list of `count` items where `most` are allowed.
+    /// Creates an error for a list of `count` items where at most `max` are allowed.
     #[must_use]
-    pub fn too_many(path: impl Into<String>, count: usize, most: usize) -> Self {
-        let detail = format!("must have at most {most} items");
+    pub fn too_many(path: impl Into<String>, count: usize, max: usize) -> Self {
+        let detail = format!("must have at most {max} items");
         FieldError::new(path, ErrorType::TooMany, count.to_string(), detail)
     }
 
-    /// A field that may not be there, or may not change.
+    /// Creates an error for a field that may not be set or changed.
     #[must_use]
     pub fn forbidden(path: impl Into<String>, detail: &str) -> Self {
         FieldError::new(path, ErrorType::Forbidden, String::new(), detail.to_owned())

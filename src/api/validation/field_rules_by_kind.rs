@@ -1,4 +1,4 @@
-//! Maps each kind to its table of field rules (see `fields`), and holds the short tables.
+//! Maps each kind to its table of field rules (see `field_rule_engine`), and holds the short tables.
 //!
 //! Source: kubernetes/kubernetes:pkg/apis/{core,node,policy,storage}/validation/validation.go.
 
@@ -8,51 +8,54 @@ use crate::api::{
     Kind, Labels, Object, ResourceList, Toleration, json_deserializer, resource_quota,
 };
 
-use super::container_resources::{STANDARD, check_overhead, check_resource_name};
-use super::field_rule_engine::Rule::{
-    AtMost, Between, Driver, Fields, Key, Label, Optional, Subdomain, Unique, With, Word,
+use super::container_resources::{NOT_STANDARD_ERROR, check_overhead, check_resource_name};
+use super::field_rule_engine::FieldRule::{
+    AtMost, Between, Custom, DnsLabel, DriverName, Fields, LabelKey, OneOf, Optional, Subdomain,
+    Unique,
 };
-use super::field_rule_engine::{NEEDED, Row, hold, is_zero};
-use super::object_meta::{check_annotations, check_key, check_labels};
+use super::field_rule_engine::{REQUIRED, RuleRow, check_table, is_zero};
+use super::object_meta::{check_annotations, check_label_key, check_labels};
 use super::pod::{PROTOCOLS, check_toleration};
-use super::selector::check_written_selector;
-use super::{FieldError, dra_objects, flow_control, items, text, webhook_configurations};
+use super::selector::check_json_selector;
+use super::{
+    FieldError, dra_objects, flow_control, indexed_items, str_field, webhook_configurations,
+};
 
-const TABLES: &[(Kind, &[Row])] = &[
+const TABLES: &[(Kind, &[RuleRow])] = &[
     (Kind::CSIDriver, CSI_DRIVER),
     (Kind::CSINode, CSI_NODE),
     (Kind::DeviceClass, dra_objects::CLASS),
     (Kind::Endpoints, ENDPOINTS),
     (Kind::FlowSchema, flow_control::SCHEMA),
-    (Kind::LimitRange, &[("spec.limits[]", &[With(check_limited)])]),
-    (Kind::MutatingAdmissionPolicy, webhook_configurations::POLICY),
-    (Kind::MutatingAdmissionPolicyBinding, webhook_configurations::BINDING),
-    (Kind::MutatingWebhookConfiguration, webhook_configurations::WEBHOOKS),
+    (Kind::LimitRange, &[("spec.limits[]", &[Custom(check_limit_resource_names)])]),
+    (Kind::MutatingAdmissionPolicy, webhook_configurations::POLICY_RULES),
+    (Kind::MutatingAdmissionPolicyBinding, webhook_configurations::BINDING_RULES),
+    (Kind::MutatingWebhookConfiguration, webhook_configurations::WEBHOOK_RULES),
     (Kind::PersistentVolume, VOLUME),
-    (Kind::PodDisruptionBudget, &[("spec.selector", &[With(check_written_selector)])]),
-    (Kind::PodTemplate, &[("template.metadata", &[With(check_marks)])]),
+    (Kind::PodDisruptionBudget, &[("spec.selector", &[Custom(check_json_selector)])]),
+    (Kind::PodTemplate, &[("template.metadata", &[Custom(check_labels_and_annotations)])]),
     (Kind::PriorityLevelConfiguration, flow_control::LEVEL),
     (Kind::ResourceClaim, dra_objects::CLAIM),
     (Kind::ResourceClaimTemplate, dra_objects::TEMPLATE),
     (Kind::ResourceSlice, dra_objects::SLICE),
     (Kind::RuntimeClass, RUNTIME_CLASS),
     (Kind::StorageClass, STORAGE_CLASS),
-    (Kind::ValidatingAdmissionPolicy, webhook_configurations::POLICY),
-    (Kind::ValidatingAdmissionPolicyBinding, webhook_configurations::BINDING),
-    (Kind::ValidatingWebhookConfiguration, webhook_configurations::WEBHOOKS),
+    (Kind::ValidatingAdmissionPolicy, webhook_configurations::POLICY_RULES),
+    (Kind::ValidatingAdmissionPolicyBinding, webhook_configurations::BINDING_RULES),
+    (Kind::ValidatingWebhookConfiguration, webhook_configurations::WEBHOOK_RULES),
     (Kind::VolumeAttachment, VOLUME_ATTACHMENT),
-    (Kind::VolumeAttributesClass, &[("parameters", &[With(check_parameters)])]),
+    (Kind::VolumeAttributesClass, &[("parameters", &[Custom(check_parameters)])]),
 ];
 
-/// Holds an object to the table of its kind, if that has one.
+/// Validates an object against the rule table of its kind, if there is one.
 pub(super) fn check(object: &Object, errors: &mut Vec<FieldError>) {
     if let Some((_, rows)) = TABLES.iter().find(|(kind, _)| *kind == object.kind()) {
-        hold(&object.to_json(), "", rows, errors);
+        check_table(&object.to_json(), "", rows, errors);
     }
 }
 
-const CSI_DRIVER: &[Row] = &[
-    ("spec.fsGroupPolicy", &[Word(&["File", "None", "ReadWriteOnceWithFSType"])]),
+const CSI_DRIVER: &[RuleRow] = &[
+    ("spec.fsGroupPolicy", &[OneOf(&["File", "None", "ReadWriteOnceWithFSType"])]),
     (
         "spec.nodeAllocatableUpdatePeriodSeconds",
         &[Between(10, i64::MAX, "must be greater than or equal to 10 seconds")],
@@ -67,83 +70,85 @@ const CSI_DRIVER: &[Row] = &[
     ),
 ];
 
-const CSI_NODE: &[Row] = &[
-    ("spec.drivers[].name", &[Optional, Driver]),
-    ("spec.drivers[].nodeID", &[NEEDED, AtMost(256)]),
+const CSI_NODE: &[RuleRow] = &[
+    ("spec.drivers[].name", &[Optional, DriverName]),
+    ("spec.drivers[].nodeID", &[REQUIRED, AtMost(256)]),
     ("spec.drivers[].topologyKeys", &[Unique("")]),
-    ("spec.drivers[].topologyKeys[]", &[NEEDED, Key]),
+    ("spec.drivers[].topologyKeys[]", &[REQUIRED, LabelKey]),
 ];
 
-const VOLUME_ATTACHMENT: &[Row] = &[
-    ("spec.attacher", &[Optional, Driver]),
+const VOLUME_ATTACHMENT: &[RuleRow] = &[
+    ("spec.attacher", &[Optional, DriverName]),
     ("spec.nodeName", &[Optional, Subdomain]),
     ("spec.source.persistentVolumeName", &[Optional, Subdomain]),
 ];
 
-const VOLUME: &[Row] =
-    &[("spec.capacity", &[With(check_capacity)]), ("spec.volumeAttributesClassName", &[Subdomain])];
-
-const STORAGE_CLASS: &[Row] = &[
-    ("provisioner", &[Optional, With(check_provisioner)]),
-    ("parameters", &[With(check_parameters)]),
-    ("allowedTopologies", &[Unique("")]),
-    ("allowedTopologies[].matchLabelExpressions", &[NEEDED, Unique("key")]),
-    ("allowedTopologies[].matchLabelExpressions[].key", &[NEEDED, Key]),
-    ("allowedTopologies[].matchLabelExpressions[].values", &[NEEDED, Unique("")]),
+const VOLUME: &[RuleRow] = &[
+    ("spec.capacity", &[Custom(check_capacity)]),
+    ("spec.volumeAttributesClassName", &[Subdomain]),
 ];
 
-const ADDRESS: &[Row] = &[("hostname", &[Optional, Label]), ("nodeName", &[Subdomain])];
+const STORAGE_CLASS: &[RuleRow] = &[
+    ("provisioner", &[Optional, Custom(check_provisioner)]),
+    ("parameters", &[Custom(check_parameters)]),
+    ("allowedTopologies", &[Unique("")]),
+    ("allowedTopologies[].matchLabelExpressions", &[REQUIRED, Unique("key")]),
+    ("allowedTopologies[].matchLabelExpressions[].key", &[REQUIRED, LabelKey]),
+    ("allowedTopologies[].matchLabelExpressions[].values", &[REQUIRED, Unique("")]),
+];
 
-const ENDPOINTS: &[Row] = &[
+const ADDRESS: &[RuleRow] = &[("hostname", &[Optional, DnsLabel]), ("nodeName", &[Subdomain])];
+
+const ENDPOINTS: &[RuleRow] = &[
     ("subsets[].addresses[]", &[Fields(ADDRESS)]),
     ("subsets[].notReadyAddresses[]", &[Fields(ADDRESS)]),
-    ("subsets[].ports[].name", &[Optional, Label]),
-    ("subsets[].ports[].protocol", &[Optional, Word(&PROTOCOLS)]),
-    ("subsets[].ports[].appProtocol", &[Key]),
+    ("subsets[].ports[].name", &[Optional, DnsLabel]),
+    ("subsets[].ports[].protocol", &[Optional, OneOf(&PROTOCOLS)]),
+    ("subsets[].ports[].appProtocol", &[LabelKey]),
 ];
 
-const RUNTIME_CLASS: &[Row] = &[
-    ("overhead.podFixed", &[With(check_fixed)]),
-    ("scheduling.nodeSelector", &[With(check_written_labels)]),
+const RUNTIME_CLASS: &[RuleRow] = &[
+    ("overhead.podFixed", &[Custom(check_pod_fixed)]),
+    ("scheduling.nodeSelector", &[Custom(check_raw_labels)]),
     ("scheduling.tolerations", &[Unique("")]),
-    ("scheduling", &[With(check_tolerations)]),
+    ("scheduling", &[Custom(check_tolerations)]),
 ];
 
-/// A value as its type; what cannot be read is refused.
-fn read<'j, T: serde::Deserialize<'j>>(
+/// Deserializes a value, recording a validation error on failure.
+fn parse_or_report<'j, T: serde::Deserialize<'j>>(
     value: &'j Value,
     path: &str,
     errors: &mut Vec<FieldError>,
 ) -> Option<T> {
-    let wrong = |why: serde_json::Error| FieldError::invalid(path, "", &why.to_string());
-    json_deserializer::read(value).map_err(|why| errors.push(wrong(why))).ok()
+    let invalid = |error: serde_json::Error| FieldError::invalid(path, "", &error.to_string());
+    json_deserializer::read(value).map_err(|error| errors.push(invalid(error))).ok()
 }
 
-fn check_fixed(amounts: &Value, path: &str, errors: &mut Vec<FieldError>) {
-    if let Some(amounts) = read::<ResourceList>(amounts, path, errors) {
+fn check_pod_fixed(amounts: &Value, path: &str, errors: &mut Vec<FieldError>) {
+    if let Some(amounts) = parse_or_report::<ResourceList>(amounts, path, errors) {
         check_overhead(&amounts, path, errors);
     }
 }
 
 fn check_tolerations(scheduling: &Value, path: &str, errors: &mut Vec<FieldError>) {
-    for (place, own) in items(scheduling.get("tolerations")) {
-        if let Some(own) = read::<Toleration>(own, &format!("{path}.tolerations[{place}]"), errors)
+    for (index, json) in indexed_items(scheduling.get("tolerations")) {
+        if let Some(toleration) =
+            parse_or_report::<Toleration>(json, &format!("{path}.tolerations[{index}]"), errors)
         {
-            check_toleration(&own, (path, place), errors);
+            check_toleration(&toleration, (path, index), errors);
         }
     }
 }
 
-fn check_written_labels(labels: &Value, path: &str, errors: &mut Vec<FieldError>) {
-    if let Some(labels) = read::<Labels>(labels, path, errors) {
+fn check_raw_labels(labels: &Value, path: &str, errors: &mut Vec<FieldError>) {
+    if let Some(labels) = parse_or_report::<Labels>(labels, path, errors) {
         check_labels(&labels, path, errors);
     }
 }
 
-/// Checks the labels and annotations in the metadata of a template.
-fn check_marks(metadata: &Value, path: &str, errors: &mut Vec<FieldError>) {
+fn check_labels_and_annotations(metadata: &Value, path: &str, errors: &mut Vec<FieldError>) {
     if let Some(labels) = metadata.get("labels") {
-        check_written_labels(labels, &format!("{path}.labels"), errors);
+        check_raw_labels(labels, &format!("{path}.labels"), errors);
     }
     if let Some(Ok(annotations)) =
         metadata.get("annotations").map(json_deserializer::read::<Labels>)
@@ -152,13 +157,17 @@ fn check_marks(metadata: &Value, path: &str, errors: &mut Vec<FieldError>) {
     }
 }
 
-/// The same where the rest of the metadata is for the controller that makes the object.
+/// Allows only labels and annotations, since the controller sets the other metadata.
 ///
 /// Source: `ValidateTemplateObjectMeta`.
-pub(super) fn check_only_marks(metadata: &Value, path: &str, errors: &mut Vec<FieldError>) {
-    check_marks(metadata, path, errors);
-    for (name, own) in metadata.as_object().into_iter().flatten() {
-        let is_set = own.is_array() || !is_zero(own);
+pub(super) fn check_template_object_meta(
+    metadata: &Value,
+    path: &str,
+    errors: &mut Vec<FieldError>,
+) {
+    check_labels_and_annotations(metadata, path, errors);
+    for (name, value) in metadata.as_object().into_iter().flatten() {
+        let is_set = value.is_array() || !is_zero(value);
         if is_set && !["annotations", "labels", "creationTimestamp"].contains(&name.as_str()) {
             errors.push(FieldError::forbidden(format!("{path}.{name}"), "cannot be set"));
         }
@@ -169,17 +178,17 @@ fn keys(map: &Value) -> impl Iterator<Item = &String> {
     map.as_object().into_iter().flatten().map(|(key, _)| key)
 }
 
-/// Pods and containers are limited in what containers can ask for.
-fn check_limited(item: &Value, path: &str, errors: &mut Vec<FieldError>) {
+/// Pod and container limits must use container resource names.
+fn check_limit_resource_names(item: &Value, path: &str, errors: &mut Vec<FieldError>) {
     for field in ["max", "min", "default", "defaultRequest", "maxLimitRequestRatio"] {
         for name in keys(&item[field]) {
             let at = || format!("{path}.{field}[{name}]");
-            if ["Container", "Pod"].contains(&text(item, "type")) {
+            if ["Container", "Pod"].contains(&str_field(item, "type")) {
                 check_resource_name(name, &at, errors);
             } else if name.contains('/') {
-                check_key(name, &at(), errors);
-            } else if name != "storage" && !resource_quota::is_known(name) {
-                errors.push(FieldError::invalid_text(at(), name, STANDARD));
+                check_label_key(name, &at(), errors);
+            } else if name != "storage" && !resource_quota::is_standard_quota_resource(name) {
+                errors.push(FieldError::invalid_text(at(), name, NOT_STANDARD_ERROR));
             }
         }
     }
@@ -191,7 +200,7 @@ fn check_capacity(amounts: &Value, path: &str, errors: &mut Vec<FieldError>) {
 }
 
 fn check_provisioner(name: &Value, path: &str, errors: &mut Vec<FieldError>) {
-    check_key(&name.as_str().unwrap_or_default().to_ascii_lowercase(), path, errors);
+    check_label_key(&name.as_str().unwrap_or_default().to_ascii_lowercase(), path, errors);
 }
 
 fn check_parameters(parameters: &Value, path: &str, errors: &mut Vec<FieldError>) {

@@ -7,37 +7,38 @@ use crate::api::{Container, PodSpec};
 
 use super::FieldError;
 
-/// Checks that no two containers that run together want one port of the machine.
-pub(super) fn check_shared_ports(spec: &PodSpec, path: &str, errors: &mut Vec<FieldError>) {
-    let path = |list: &str, place: usize| format!("{path}.{list}[{place}]");
+/// Checks that containers that run concurrently do not use the same host port.
+pub(super) fn check_host_port_conflicts(spec: &PodSpec, path: &str, errors: &mut Vec<FieldError>) {
+    let path = |list: &str, index: usize| format!("{path}.{list}[{index}]");
     let mut taken = Vec::new();
-    for (place, container) in spec.containers.iter().enumerate() {
-        check_ports_of(container, &|| path("containers", place), &mut taken, errors);
+    for (index, container) in spec.containers.iter().enumerate() {
+        accumulate_host_ports(container, &|| path("containers", index), &mut taken, errors);
     }
-    // They run one after the other, and upstream numbers them all as the first.
+    // Init containers run in sequence, so they cannot conflict. Upstream reports each as index 0.
     for container in spec.init_containers.iter() {
-        check_ports_of(container, &|| path("initContainers", 0), &mut Vec::new(), errors);
+        accumulate_host_ports(container, &|| path("initContainers", 0), &mut Vec::new(), errors);
     }
 }
 
-/// Protocol, address and number of a port of the machine.
-type HostPort<'a> = (&'a str, &'a str, i32);
+/// The protocol, host IP and port number.
+type HostPortKey<'a> = (&'a str, &'a str, i32);
 
-fn check_ports_of<'a>(
+fn accumulate_host_ports<'a>(
     container: &'a Container,
     at: &dyn Fn() -> String,
-    taken: &mut Vec<HostPort<'a>>,
+    taken: &mut Vec<HostPortKey<'a>>,
     errors: &mut Vec<FieldError>,
 ) {
-    for (number, port) in container.ports.iter().enumerate().filter(|(_, it)| it.host_port != 0) {
+    for (index, port) in container.ports.iter().enumerate().filter(|(_, port)| port.host_port != 0)
+    {
         let protocol = if port.protocol.is_empty() { "TCP" } else { port.protocol.as_str() };
-        let own = (protocol, port.host_ip.as_str(), port.host_port);
-        if taken.contains(&own) {
-            let path = format!("{}.ports[{number}].hostPort", at());
-            let shown = format!("{}/{}/{}", own.0, own.1, own.2);
-            errors.push(FieldError::duplicate(path, &shown));
+        let key = (protocol, port.host_ip.as_str(), port.host_port);
+        if taken.contains(&key) {
+            let path = format!("{}.ports[{index}].hostPort", at());
+            let value = format!("{}/{}/{}", key.0, key.1, key.2);
+            errors.push(FieldError::duplicate(path, &value));
         } else {
-            taken.push(own);
+            taken.push(key);
         }
     }
 }

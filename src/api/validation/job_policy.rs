@@ -11,91 +11,100 @@ use crate::api::job_policy::{
 };
 use crate::kernel::OrderedSet;
 
-use super::object_meta::check_key;
-use super::{FieldError, not_negative};
+use super::object_meta::check_label_key;
+use super::{FieldError, check_non_negative};
 
-/// Most rules of a policy, and most conditions of a rule. Source: as above, `maxSuccessPolicyRule`,
-/// `maxPodFailurePolicyRules`, `maxPodFailurePolicyOnPodConditionsPatterns`.
+/// The maximum number of rules per policy and of conditions per rule. Source: as above,
+/// `maxSuccessPolicyRule`, `maxPodFailurePolicyRules`, `maxPodFailurePolicyOnPodConditionsPatterns`.
 const RULES_MAX: usize = 20;
-/// Most exit codes of a rule. Source: as above, `maxPodFailurePolicyOnExitCodesValues`.
+/// Source: as above, `maxPodFailurePolicyOnExitCodesValues`.
 const EXIT_CODES_MAX: usize = 255;
-/// Longest list of indexes \[bytes\].
+/// The maximum length of `succeededIndexes`.
 /// Source: as above, `maxJobSuccessPolicySucceededIndexesLimit`.
 const INDEXES_BYTES_MAX: usize = 64 * 1024;
 
-/// Rules about failed pods. Source: as above, `validatePodFailurePolicy`.
-pub(super) fn check_failure(
+/// Source: as above, `validatePodFailurePolicy`.
+pub(super) fn check_pod_failure_policy(
     policy: &PodFailurePolicy,
     spec: &JobSpec,
     path: &str,
     errors: &mut Vec<FieldError>,
 ) {
-    at_most(policy.rules.len(), RULES_MAX, format!("{path}.rules"), errors);
-    for (place, rule) in policy.rules.iter().enumerate() {
-        let path = format!("{path}.rules[{place}]");
+    check_max_items(policy.rules.len(), RULES_MAX, format!("{path}.rules"), errors);
+    for (position, rule) in policy.rules.iter().enumerate() {
+        let path = format!("{path}.rules[{position}]");
         if rule.action == FailureAction::FailIndex && spec.backoff_limit_per_index.is_none() {
-            let why = "requires the backoffLimitPerIndex to be set";
-            errors.push(FieldError::invalid_text(format!("{path}.action"), "FailIndex", why));
+            let detail = "requires the backoffLimitPerIndex to be set";
+            errors.push(FieldError::invalid_text(format!("{path}.action"), "FailIndex", detail));
         }
         if let Some(codes) = &rule.on_exit_codes {
             check_exit_codes(codes, spec, &format!("{path}.onExitCodes"), errors);
         }
         let conditions = &rule.on_pod_conditions;
-        at_most(conditions.len(), RULES_MAX, format!("{path}.onPodConditions"), errors);
-        for (place, condition) in conditions.iter().enumerate() {
-            check_key(&condition.kind, &format!("{path}.onPodConditions[{place}].type"), errors);
+        check_max_items(conditions.len(), RULES_MAX, format!("{path}.onPodConditions"), errors);
+        for (position, condition) in conditions.iter().enumerate() {
+            check_label_key(
+                &condition.kind,
+                &format!("{path}.onPodConditions[{position}].type"),
+                errors,
+            );
         }
-        let why = match (&rule.on_exit_codes, conditions.is_empty()) {
+        let detail = match (&rule.on_exit_codes, conditions.is_empty()) {
             (Some(_), false) => "specifying both OnExitCodes and OnPodConditions is not supported",
             (None, true) => "specifying one of OnExitCodes and OnPodConditions is required",
             (Some(_), true) | (None, false) => continue,
         };
-        errors.push(FieldError::invalid(path, "", why));
+        errors.push(FieldError::invalid(path, "", detail));
     }
 }
 
 /// Source: as above, `validatePodFailurePolicyRuleOnExitCodes`.
 fn check_exit_codes(codes: &OnExitCodes, spec: &JobSpec, path: &str, errors: &mut Vec<FieldError>) {
     if codes.operator.is_empty() {
-        let why = "valid values: [\"In\" \"NotIn\"]";
-        errors.push(FieldError::required(format!("{path}.operator"), why));
+        let detail = "valid values: [\"In\" \"NotIn\"]";
+        errors.push(FieldError::required(format!("{path}.operator"), detail));
     } else if !["In", "NotIn"].contains(&codes.operator.as_str()) {
         let path = format!("{path}.operator");
         errors.push(FieldError::not_supported(path, &codes.operator, &["In", "NotIn"]));
     }
     if let Some(name) = &codes.container_name {
         let pod = &spec.template.spec;
-        if !pod.containers.iter().chain(pod.init_containers.iter()).any(|it| it.name == *name) {
-            let why = "must be one of the container or initContainer names in the pod template";
-            errors.push(FieldError::invalid_text(format!("{path}.containerName"), name, why));
+        if !pod
+            .containers
+            .iter()
+            .chain(pod.init_containers.iter())
+            .any(|container| container.name == *name)
+        {
+            let detail = "must be one of the container or initContainer names in the pod template";
+            errors.push(FieldError::invalid_text(format!("{path}.containerName"), name, detail));
         }
     }
     let (path, values) = (format!("{path}.values"), &codes.values);
     if values.is_empty() {
         errors.push(FieldError::invalid(&path, "[]", "at least one value is required"));
     }
-    at_most(values.len(), EXIT_CODES_MAX, &path, errors);
-    let mut known = OrderedSet::new();
-    for (place, value) in values.iter().enumerate() {
-        let path = format!("{path}[{place}]");
+    check_max_items(values.len(), EXIT_CODES_MAX, &path, errors);
+    let mut unique = OrderedSet::new();
+    for (position, value) in values.iter().enumerate() {
+        let path = format!("{path}[{position}]");
         if codes.operator == "In" && *value == 0 {
-            let why = "must not be 0 for the In operator";
-            errors.push(FieldError::invalid(&path, "0", why));
+            let detail = "must not be 0 for the In operator";
+            errors.push(FieldError::invalid(&path, "0", detail));
         }
-        if !known.insert(value) {
+        if !unique.insert(value) {
             let value = value.to_string();
             errors.push(FieldError { value, ..FieldError::duplicate(path, "") });
         }
     }
     if !values.is_sorted() {
-        let shown: Vec<String> = values.iter().map(ToString::to_string).collect();
-        let shown = format!("[{}]", shown.join(","));
-        errors.push(FieldError::invalid(path, shown, "must be ordered"));
+        let listed: Vec<String> = values.iter().map(ToString::to_string).collect();
+        let listed = format!("[{}]", listed.join(","));
+        errors.push(FieldError::invalid(path, listed, "must be ordered"));
     }
 }
 
-/// When an indexed Job is complete early. Source: as above, `validateSuccessPolicy`.
-pub(super) fn check_success(
+/// Source: as above, `validateSuccessPolicy`.
+pub(super) fn check_success_policy(
     policy: &SuccessPolicy,
     completions: i32,
     path: &str,
@@ -103,12 +112,12 @@ pub(super) fn check_success(
 ) {
     let path = format!("{path}.rules");
     if policy.rules.is_empty() {
-        let why = "at least one rules must be specified when the successPolicy is specified";
-        errors.push(FieldError::required(&path, why));
+        let detail = "at least one rules must be specified when the successPolicy is specified";
+        errors.push(FieldError::required(&path, detail));
     }
-    at_most(policy.rules.len(), RULES_MAX, &path, errors);
-    for (place, rule) in policy.rules.iter().enumerate() {
-        check_success_rule(rule, completions, &format!("{path}[{place}]"), errors);
+    check_max_items(policy.rules.len(), RULES_MAX, &path, errors);
+    for (position, rule) in policy.rules.iter().enumerate() {
+        check_success_rule(rule, completions, &format!("{path}[{position}]"), errors);
     }
 }
 
@@ -120,8 +129,8 @@ fn check_success_rule(
     errors: &mut Vec<FieldError>,
 ) {
     if rule.succeeded_indexes.is_none() && rule.succeeded_count.is_none() {
-        let why = "at least one of succeededCount or succeededIndexes must be specified";
-        errors.push(FieldError::required(path, why));
+        let detail = "at least one of succeededCount or succeededIndexes must be specified";
+        errors.push(FieldError::required(path, detail));
     }
     let mut total = None;
     if let Some(indexes) = &rule.succeeded_indexes {
@@ -131,97 +140,101 @@ fn check_success_rule(
         }
         let count = count_indexes(indexes, completions);
         total = Some(*count.as_ref().unwrap_or(&0));
-        if let Err(why) = count {
-            let why = format!("error parsing succeededIndexes: {why}");
-            errors.push(FieldError::invalid_text(path, indexes, &why));
+        if let Err(detail) = count {
+            let detail = format!("error parsing succeededIndexes: {detail}");
+            errors.push(FieldError::invalid_text(path, indexes, &detail));
         }
     }
     let Some(count) = rule.succeeded_count else { return };
     let path = format!("{path}.succeededCount");
-    not_negative(count, &path, errors);
-    let mut most = |most: i64, of: &str| {
-        if i64::from(count) > most {
-            let why = format!("must be less than or equal to {most} (the number of {of})");
-            errors.push(FieldError::invalid(&path, count.to_string(), &why));
+    check_non_negative(count, &path, errors);
+    let mut check_max = |max: i64, noun: &str| {
+        if i64::from(count) > max {
+            let detail = format!("must be less than or equal to {max} (the number of {noun})");
+            errors.push(FieldError::invalid(&path, count.to_string(), &detail));
         }
     };
-    most(completions.into(), "specified completions");
+    check_max(completions.into(), "specified completions");
     if let Some(total) = total {
-        most(total, "indexes in the specified succeededIndexes field");
+        check_max(total, "indexes in the specified succeededIndexes field");
     }
 }
 
-/// How many indexes `0,2-4` names.
+/// Counts the indexes in a list such as `0,2-4`.
 ///
-/// Errors: what is no index below `completions`, or does not stand in ascending order. Source: as
-/// above, `validateIndexesFormat`, `parseIndexInterval`.
+/// Errors: an index is malformed, not below `completions`, or out of order. Source: as above,
+/// `validateIndexesFormat`, `parseIndexInterval`.
 fn count_indexes(text: &str, completions: i32) -> Result<i64, String> {
     let (mut total, mut last) = (0, None);
     for part in text.split(',').filter(|_| !text.is_empty()) {
-        let ends: Vec<&str> = part.split('-').collect();
-        if ends.len() > 2 {
+        let bounds: Vec<&str> = part.split('-').collect();
+        if bounds.len() > 2 {
             return Err(format!(
                 "the fragment {part:?} violates the requirement that an index interval can have at most two parts separated by '-'"
             ));
         }
-        for (place, end) in ends.into_iter().enumerate() {
-            let index: i64 = end
+        for (position, bound) in bounds.into_iter().enumerate() {
+            let index: i64 = bound
                 .parse()
-                .map_err(|_| format!("cannot convert string to integer for index: {end:?}"))?;
+                .map_err(|_| format!("cannot convert string to integer for index: {bound:?}"))?;
             if index >= completions.into() {
-                return Err(format!("too large index: {end:?}"));
+                return Err(format!("too large index: {bound:?}"));
             }
             if let Some(last) = last.filter(|last| *last >= index) {
                 return Err(format!("non-increasing order, previous: {last}, current: {index}"));
             }
-            // The second end stands for all behind the first one.
-            total += if place == 0 { 1 } else { index - last.unwrap_or(index) };
+            // The end of an interval adds all indexes after its start.
+            total += if position == 0 { 1 } else { index - last.unwrap_or(index) };
             last = Some(index);
         }
     }
     Ok(total)
 }
 
-fn at_most(count: usize, most: usize, path: impl Into<String>, errors: &mut Vec<FieldError>) {
-    if count > most {
-        errors.push(FieldError::too_many(path, count, most));
+fn check_max_items(
+    count: usize,
+    max: usize,
+    path: impl Into<String>,
+    errors: &mut Vec<FieldError>,
+) {
+    if count > max {
+        errors.push(FieldError::too_many(path, count, max));
     }
 }
 
-/// A policy as the API server prints it: by the names of its own fields.
-pub(super) fn show_success(policy: &SuccessPolicy) -> String {
+/// Formats a policy like the API server, with Go field names.
+pub(super) fn format_success_policy(policy: &SuccessPolicy) -> String {
     let show = |rule: &SuccessPolicyRule| {
-        let (indexes, count) = (json(&rule.succeeded_indexes), json(&rule.succeeded_count));
+        let (indexes, count) = (to_json(&rule.succeeded_indexes), to_json(&rule.succeeded_count));
         format!("{{\"SucceededIndexes\":{indexes},\"SucceededCount\":{count}}}")
     };
     let rules: Vec<String> = policy.rules.iter().map(show).collect();
     format!("{{\"Rules\":[{}]}}", rules.join(","))
 }
 
-/// As [`show_success`].
-pub(super) fn show_failure(policy: &PodFailurePolicy) -> String {
+/// Like [`format_success_policy`], for a pod failure policy.
+pub(super) fn format_failure_policy(policy: &PodFailurePolicy) -> String {
     let show_codes = |codes: &OnExitCodes| {
-        let (name, values) = (json(&codes.container_name), json(&codes.values));
+        let (name, values) = (to_json(&codes.container_name), to_json(&codes.values));
         let operator = &codes.operator;
         format!("{{\"ContainerName\":{name},\"Operator\":{operator:?},\"Values\":{values}}}")
     };
     let show = |rule: &PodFailurePolicyRule| {
         let codes = rule.on_exit_codes.as_ref().map_or("null".to_owned(), show_codes);
-        let conditions = rule
-            .on_pod_conditions
-            .iter()
-            .map(|own| format!("{{\"Type\":{:?},\"Status\":{}}}", own.kind, json(&own.status)));
+        let conditions = rule.on_pod_conditions.iter().map(|pattern| {
+            format!("{{\"Type\":{:?},\"Status\":{}}}", pattern.kind, to_json(&pattern.status))
+        });
         let conditions = match conditions.collect::<Vec<_>>() {
-            all if all.is_empty() => "null".to_owned(),
-            all => format!("[{}]", all.join(",")),
+            items if items.is_empty() => "null".to_owned(),
+            items => format!("[{}]", items.join(",")),
         };
-        let action = json(&rule.action);
+        let action = to_json(&rule.action);
         format!("{{\"Action\":{action},\"OnExitCodes\":{codes},\"OnPodConditions\":{conditions}}}")
     };
     let rules: Vec<String> = policy.rules.iter().map(show).collect();
     format!("{{\"Rules\":[{}]}}", rules.join(","))
 }
 
-fn json(value: &impl Serialize) -> String {
+fn to_json(value: &impl Serialize) -> String {
     serde_json::to_string(value).unwrap_or_default()
 }

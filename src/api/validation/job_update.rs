@@ -9,52 +9,53 @@ use crate::api::job::{CompletionMode, JobSpec, SUSPENDED};
 use crate::api::{Container, Job};
 
 use super::FieldError;
-use super::job_policy::{show_failure, show_success};
-use super::pod_update::same_neighbours;
-use super::workloads::is_kept;
+use super::job_policy::{format_failure_policy, format_success_policy};
+use super::pod_update::same_pod_affinity;
+use super::workloads::check_immutable;
 
-const KEPT: &str = "field is immutable";
+const IMMUTABLE: &str = "field is immutable";
 
-/// Checks that nothing changes in a Job that may not.
+/// Rejects changes to the immutable fields of a Job.
 pub(crate) fn check(job: &Job, stored: &Job, errors: &mut Vec<FieldError>) {
     let (new, old) = (&job.spec, &stored.spec);
     check_completions(new, old, errors);
-    is_kept("selector", &new.selector, &old.selector, errors);
+    check_immutable("selector", &new.selector, &old.selector, errors);
     check_template(new, stored, errors);
-    is_kept("completionMode", &new.completion_mode, &old.completion_mode, errors);
+    check_immutable("completionMode", &new.completion_mode, &old.completion_mode, errors);
     if new.pod_failure_policy != old.pod_failure_policy {
-        let shown = new.pod_failure_policy.as_ref().map_or("null".to_owned(), show_failure);
-        errors.push(FieldError::invalid("spec.podFailurePolicy", shown, KEPT));
+        let value =
+            new.pod_failure_policy.as_ref().map_or("null".to_owned(), format_failure_policy);
+        errors.push(FieldError::invalid("spec.podFailurePolicy", value, IMMUTABLE));
     }
     let limits = [new.backoff_limit_per_index, old.backoff_limit_per_index];
-    is_kept("backoffLimitPerIndex", &limits[0], &limits[1], errors);
-    is_kept("managedBy", &new.managed_by, &old.managed_by, errors);
+    check_immutable("backoffLimitPerIndex", &limits[0], &limits[1], errors);
+    check_immutable("managedBy", &new.managed_by, &old.managed_by, errors);
     if new.success_policy != old.success_policy {
-        let shown = new.success_policy.as_ref().map_or("null".to_owned(), show_success);
-        errors.push(FieldError::invalid("spec.successPolicy", shown, KEPT));
+        let value = new.success_policy.as_ref().map_or("null".to_owned(), format_success_policy);
+        errors.push(FieldError::invalid("spec.successPolicy", value, IMMUTABLE));
     }
 }
 
-/// An indexed Job grows and shrinks together with the number of its pods. Source: as above,
+/// An indexed Job's `completions` can only change together with `parallelism`. Source: as above,
 /// `validateCompletions`.
 fn check_completions(new: &JobSpec, old: &JobSpec, errors: &mut Vec<FieldError>) {
     if new.completion_mode != CompletionMode::Indexed {
-        is_kept("completions", &new.completions, &old.completions, errors);
+        check_immutable("completions", &new.completions, &old.completions, errors);
     } else if new.completions.is_some()
         && new.completions != old.completions
         && new.completions != new.parallelism
     {
-        let why = "can only be modified in tandem with spec.parallelism";
-        errors.push(FieldError::invalid_json("spec.completions", &new.completions, why));
+        let detail = "can only be modified in tandem with spec.parallelism";
+        errors.push(FieldError::invalid_json("spec.completions", &new.completions, detail));
     }
 }
 
 /// Source: as above, `validatePodTemplateUpdate` `validatePodResourceUpdatesOnly`.
 fn check_template(new: &JobSpec, stored: &Job, errors: &mut Vec<FieldError>) {
     let old = &stored.spec.template;
-    if !is_at_rest(stored) {
+    if !allows_template_changes(stored) {
         if new.template != *old {
-            errors.push(FieldError::invalid("spec.template", "{}", KEPT));
+            errors.push(FieldError::invalid("spec.template", "{}", IMMUTABLE));
         }
         return;
     }
@@ -62,20 +63,21 @@ fn check_template(new: &JobSpec, stored: &Job, errors: &mut Vec<FieldError>) {
     allowed.node_selector = new.node_selector.clone();
     allowed.tolerations = new.tolerations.clone();
     allowed.scheduling_gates.clone_from(&new.scheduling_gates);
-    if same_neighbours(new.affinity.as_deref(), old.spec.affinity.as_deref()) {
+    if same_pod_affinity(new.affinity.as_deref(), old.spec.affinity.as_deref()) {
         allowed.affinity.clone_from(&new.affinity);
     }
     allowed.containers = with_resources(&new.containers, &old.spec.containers);
     allowed.init_containers = with_resources(&new.init_containers, &old.spec.init_containers);
     if *new != allowed {
-        errors.push(FieldError::invalid("spec.template.spec", "{}", KEPT));
+        errors.push(FieldError::invalid("spec.template.spec", "{}", IMMUTABLE));
     }
 }
 
-/// Whether a Job is suspended and has no pods: they may be placed and sized differently then.
+/// Whether a Job is suspended and has no active pods, so that scheduling constraints and resources can
+/// change.
 ///
 /// Source: kubernetes/kubernetes:pkg/registry/batch/job/strategy.go `shouldAllowMutablePodTemplate`.
-fn is_at_rest(job: &Job) -> bool {
+fn allows_template_changes(job: &Job) -> bool {
     let status = &job.status;
     let is_stopped = status.start_time.is_none() || status.conditions.is_true(&SUSPENDED);
     job.spec.suspend && is_stopped && status.active == 0
@@ -83,11 +85,13 @@ fn is_at_rest(job: &Job) -> bool {
 
 /// The stored containers with the new resources.
 fn with_resources(new: &[Container], stored: &[Container]) -> Arc<[Container]> {
-    let mut all = stored.to_vec();
-    if new.len() == all.len() {
-        for (own, new) in all.iter_mut().zip(new).filter(|(own, new)| own.name == new.name) {
-            own.resources = new.resources.clone();
+    let mut containers = stored.to_vec();
+    if new.len() == containers.len() {
+        for (container, new) in
+            containers.iter_mut().zip(new).filter(|(container, new)| container.name == new.name)
+        {
+            container.resources = new.resources.clone();
         }
     }
-    all.into()
+    containers.into()
 }

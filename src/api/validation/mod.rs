@@ -1,8 +1,9 @@
 //! API validation: reports all errors of an object at once, with Kubernetes' messages.
 //!
-//! The API server refuses by these rules, and a manifest is checked by them before it is sent.
+//! The API server uses these rules to reject requests, and manifests are checked with them before they are
+//! sent.
 //!
-//! The functions build texts only when something is wrong: a valid pod costs no allocation.
+//! Messages are built only on failure, so validating a valid pod does not allocate.
 //!
 //! | file | what lives there |
 //! |---|---|
@@ -36,7 +37,7 @@
 //! | `ratcheting` | validation ratcheting |
 //! | `older_version_rules` | rules and dropped fields of older versions |
 //!
-//! Simplified: fields that are not simulated are not there to be checked.
+//! Simplified: fields that are not simulated are not validated.
 //! Source: kubernetes/kubernetes:pkg/apis/*/validation/validation.go.
 
 mod admission_policies;
@@ -99,75 +100,77 @@ use serde_json::Value;
 use super::Object;
 
 pub use field_error::{ErrorType, FieldError};
-pub use older_version_rules::{Gates, older};
+pub use older_version_rules::{ValidationGates, validate_for_older_version};
 pub use pod_resize::resize;
 pub use security_annotations::APP_ARMOR;
 
-/// Everything that is wrong with a new object.
+#[doc(hidden)]
+pub use crate::aliases::validation::*;
+
+/// Returns all validation errors of a new object.
 #[must_use]
-pub fn create(object: &Object) -> Vec<FieldError> {
+pub fn validate_create(object: &Object) -> Vec<FieldError> {
     let mut errors = Vec::new();
     object_meta::check(object, &mut errors);
     object.check(&mut errors);
     persistent_storage::check(object, &mut errors);
     field_rules_by_kind::check(object, &mut errors);
-    webhook_configurations::check_reserved(object, &mut errors);
+    webhook_configurations::check_reserved_name(object, &mut errors);
     errors
 }
 
-/// The same for one that is sent in `api_version`, which may have rules of its own.
+/// Like `validate_create`, but also applies the rules specific to `api_version`.
 #[must_use]
-pub fn create_as(object: &Object, api_version: &str) -> Vec<FieldError> {
-    let mut errors = create(object);
-    if let (Object::Event(own), event::STRICT) = (object, api_version) {
-        event::check_strictly(own, &mut errors);
+pub fn validate_create_as(object: &Object, api_version: &str) -> Vec<FieldError> {
+    let mut errors = validate_create(object);
+    if let (Object::Event(event), event::STRICT_API_VERSION) = (object, api_version) {
+        event::check_strict(event, &mut errors);
     }
     errors
 }
 
-/// Everything that is wrong with a change.
+/// Returns all validation errors of an update.
 #[must_use]
-pub fn update(object: &Object, stored: &Object) -> Vec<FieldError> {
+pub fn validate_update(object: &Object, stored: &Object) -> Vec<FieldError> {
     let mut errors = Vec::new();
     object_meta::check_update(object.meta(), stored.meta(), &mut errors);
     object.check_update(stored, &mut errors);
     persistent_storage::check_update(object, stored, &mut errors);
-    // Simplified: a change of a typed kind is held to that kind's own rules only.
+    // Simplified: updates of typed kinds skip the field rule tables.
     if matches!(object, Object::Stored(_)) {
         field_rules_by_kind::check(object, &mut errors);
     }
-    ratcheting::forgive(stored, &mut errors);
+    ratcheting::drop_ratcheted_errors(stored, &mut errors);
     errors
 }
 
-/// A field of an object that is kept as JSON; an empty text if it is not there.
-fn text<'a>(value: &'a Value, field: &str) -> &'a str {
+/// Returns a string field of a JSON object, or an empty string if it is missing.
+fn str_field<'a>(value: &'a Value, field: &str) -> &'a str {
     value.get(field).and_then(Value::as_str).unwrap_or("")
 }
 
-/// The items of a list in JSON with their places; none if it is not there.
-fn items(value: Option<&Value>) -> impl Iterator<Item = (usize, &Value)> {
+/// Enumerates a JSON array. Yields nothing if it is missing.
+fn indexed_items(value: Option<&Value>) -> impl Iterator<Item = (usize, &Value)> {
     value.and_then(Value::as_array).into_iter().flatten().enumerate()
 }
 
-/// Counts below zero are refused everywhere in the same words.
-pub(crate) fn not_negative(
+pub(crate) fn check_non_negative(
     value: impl Into<i64>,
     path: impl Into<String>,
     errors: &mut Vec<FieldError>,
 ) {
     let value = value.into();
     if value < 0 {
-        let why = "must be greater than or equal to 0";
-        errors.push(FieldError::invalid(path, value.to_string(), why));
+        let detail = "must be greater than or equal to 0";
+        errors.push(FieldError::invalid(path, value.to_string(), detail));
     }
 }
 
-/// What is wrong with a new object called `a`, for the tests of this room.
+/// Test helper that validates a new object named `a`.
 #[cfg(test)]
-fn said(kind: crate::api::Kind, mut object: Value) -> Vec<String> {
+fn create_errors(kind: crate::api::Kind, mut object: Value) -> Vec<String> {
     let namespace = if kind.is_namespaced() { "default" } else { "" };
     object["metadata"] = serde_json::json!({"name": "a", "namespace": namespace});
     let object = crate::api::Object::from_json(kind, object).expect("an object");
-    create(&object).iter().map(ToString::to_string).collect()
+    validate_create(&object).iter().map(ToString::to_string).collect()
 }

@@ -4,44 +4,48 @@
 
 use serde_json::Value;
 
-use crate::api::Stored;
-use crate::api::name_syntax::{is_port_number, port_name_faults};
-use crate::api::network_policy::range;
+use crate::api::Unstructured;
+use crate::api::name_syntax::{is_port_number, port_name_errors};
+use crate::api::network_policy::parse_cidr;
 
-use super::ip_addresses::range_fault;
+use super::ip_addresses::cidr_error;
 use super::pod::PORT_RANGE;
-use super::{FieldError, items, text};
+use super::{FieldError, indexed_items, str_field};
 
-const SUBSET: &str = "must be a strict subset of `cidr`";
+const SUBSET_ERROR: &str = "must be a strict subset of `cidr`";
 
-/// Whether the range `inner` lies in `outer` and is smaller.
-fn is_within(inner: (u128, u32, u32), outer: (u128, u32, u32)) -> bool {
-    let start = |(number, _, all): (u128, u32, u32)| number.checked_shr(all - outer.1).unwrap_or(0);
+fn is_strict_subnet(inner: (u128, u32, u32), outer: (u128, u32, u32)) -> bool {
+    let start =
+        |(number, _, width): (u128, u32, u32)| number.checked_shr(width - outer.1).unwrap_or(0);
     inner.2 == outer.2 && inner.1 > outer.1 && start(inner) == start(outer)
 }
 
-/// Checks whom a NetworkPolicy names.
-pub(super) fn check_policy(policy: &Stored, errors: &mut Vec<FieldError>) {
+/// Validates the types, ports and peers of a NetworkPolicy.
+pub(super) fn check_network_policy(policy: &Unstructured, errors: &mut Vec<FieldError>) {
     let types = policy.at("/spec/policyTypes");
-    if items(types).count() > 2 {
-        let shown = types.map(Value::to_string).unwrap_or_default();
-        let why = "may not specify more than two policyTypes";
-        errors.push(FieldError::invalid("spec.policyTypes", shown, why));
+    if indexed_items(types).count() > 2 {
+        let value = types.map(Value::to_string).unwrap_or_default();
+        let detail = "may not specify more than two policyTypes";
+        errors.push(FieldError::invalid("spec.policyTypes", value, detail));
     }
-    for (place, kind) in items(types).filter(|_| items(types).count() < 3) {
-        let (kind, known) = (kind.as_str().unwrap_or(""), ["Egress", "Ingress"]);
-        if !known.contains(&kind) {
-            let path = format!("spec.policyTypes[{place}]");
-            errors.push(FieldError::not_supported(path, kind, &known));
+    for (index, kind) in indexed_items(types).filter(|_| indexed_items(types).count() < 3) {
+        let (kind, allowed) = (kind.as_str().unwrap_or(""), ["Egress", "Ingress"]);
+        if !allowed.contains(&kind) {
+            let path = format!("spec.policyTypes[{index}]");
+            errors.push(FieldError::not_supported(path, kind, &allowed));
         }
     }
-    for (way, peers) in [("ingress", "from"), ("egress", "to")] {
-        for (number, rule) in items(policy.at(&format!("/spec/{way}"))) {
-            for (place, port) in items(rule.get("ports")) {
-                check_policy_port(port, &format!("spec.{way}[{number}].ports[{place}]"), errors);
+    for (direction, peers) in [("ingress", "from"), ("egress", "to")] {
+        for (number, rule) in indexed_items(policy.at(&format!("/spec/{direction}"))) {
+            for (index, port) in indexed_items(rule.get("ports")) {
+                check_policy_port(
+                    port,
+                    &format!("spec.{direction}[{number}].ports[{index}]"),
+                    errors,
+                );
             }
-            for (place, peer) in items(rule.get(peers)) {
-                check_peer(peer, &format!("spec.{way}[{number}].{peers}[{place}]"), errors);
+            for (index, peer) in indexed_items(rule.get(peers)) {
+                check_peer(peer, &format!("spec.{direction}[{number}].{peers}[{index}]"), errors);
             }
         }
     }
@@ -49,88 +53,91 @@ pub(super) fn check_policy(policy: &Stored, errors: &mut Vec<FieldError>) {
 
 /// Source: `ValidateNetworkPolicyPort`.
 fn check_policy_port(port: &Value, path: &str, errors: &mut Vec<FieldError>) {
-    let (protocol, known) = (text(port, "protocol"), ["SCTP", "TCP", "UDP"]);
-    if !protocol.is_empty() && !known.contains(&protocol) {
-        errors.push(FieldError::not_supported(format!("{path}.protocol"), protocol, &known));
+    let (protocol, allowed) = (str_field(port, "protocol"), ["SCTP", "TCP", "UDP"]);
+    if !protocol.is_empty() && !allowed.contains(&protocol) {
+        errors.push(FieldError::not_supported(format!("{path}.protocol"), protocol, &allowed));
     }
     let last = port.get("endPort").and_then(Value::as_i64);
-    let mut wrong = |field: &str, value: String, why: &str| {
-        errors.push(FieldError::invalid(format!("{path}.{field}"), value, why));
+    let mut reject = |field: &str, value: String, detail: &str| {
+        errors.push(FieldError::invalid(format!("{path}.{field}"), value, detail));
     };
     let first = match port.get("port") {
         Some(Value::String(name)) => {
-            for why in port_name_faults(name) {
-                wrong("port", format!("{name:?}"), &why);
+            for detail in port_name_errors(name) {
+                reject("port", format!("{name:?}"), &detail);
             }
             None
         }
         other => other.and_then(Value::as_i64),
     };
-    if let Some(first) = first.filter(|own| !is_port_number(*own)) {
-        wrong("port", first.to_string(), PORT_RANGE);
+    if let Some(first) = first.filter(|port| !is_port_number(*port)) {
+        reject("port", first.to_string(), PORT_RANGE);
     }
     match (first, last) {
         (_, None) => {}
         (Some(first), Some(last)) => {
             if last < first {
-                wrong("endPort", last.to_string(), "must be greater than or equal to `port`");
+                reject("endPort", last.to_string(), "must be greater than or equal to `port`");
             }
             if !is_port_number(last) {
-                wrong("endPort", last.to_string(), PORT_RANGE);
+                reject("endPort", last.to_string(), PORT_RANGE);
             }
         }
         (None, Some(last)) if port.get("port").is_some() => {
-            let why = "may not be specified when `port` is non-numeric";
-            wrong("endPort", last.to_string(), why);
+            let detail = "may not be specified when `port` is non-numeric";
+            reject("endPort", last.to_string(), detail);
         }
         (None, Some(last)) => {
-            let why = "may not be specified when `port` is not specified";
-            wrong("endPort", last.to_string(), why);
+            let detail = "may not be specified when `port` is not specified";
+            reject("endPort", last.to_string(), detail);
         }
     }
 }
 
 fn check_peer(peer: &Value, path: &str, errors: &mut Vec<FieldError>) {
-    let chooses = ["podSelector", "namespaceSelector"].iter().any(|own| peer.get(own).is_some());
+    let has_selector =
+        ["podSelector", "namespaceSelector"].iter().any(|field| peer.get(field).is_some());
     let Some(block) = peer.get("ipBlock") else {
-        if !chooses {
+        if !has_selector {
             errors.push(FieldError::required(path, "must specify a peer"));
         }
         return;
     };
-    if chooses {
-        let why = "may not specify both ipBlock and another peer";
-        errors.push(FieldError::forbidden(path, why));
+    if has_selector {
+        let detail = "may not specify both ipBlock and another peer";
+        errors.push(FieldError::forbidden(path, detail));
     }
-    let cidr = text(block, "cidr");
+    let cidr = str_field(block, "cidr");
     if cidr.is_empty() {
         return errors.push(FieldError::required(format!("{path}.ipBlock.cidr"), ""));
     }
-    check_range(cidr, &format!("{path}.ipBlock.cidr"), errors);
-    let Some(whole) = range(cidr) else { return };
-    for (place, part) in items(block.get("except")) {
-        let (part, path) = (part.as_str().unwrap_or(""), format!("{path}.ipBlock.except[{place}]"));
-        check_range(part, &path, errors);
-        if range(part).is_some_and(|own| !is_within(own, whole)) {
-            errors.push(FieldError::invalid_text(path, part, SUBSET));
+    check_cidr(cidr, &format!("{path}.ipBlock.cidr"), errors);
+    let Some(network) = parse_cidr(cidr) else { return };
+    for (index, part) in indexed_items(block.get("except")) {
+        let (part, path) = (part.as_str().unwrap_or(""), format!("{path}.ipBlock.except[{index}]"));
+        check_cidr(part, &path, errors);
+        if parse_cidr(part).is_some_and(|subnet| !is_strict_subnet(subnet, network)) {
+            errors.push(FieldError::invalid_text(path, part, SUBSET_ERROR));
         }
     }
 }
 
-/// Checks a range of addresses.
-pub(crate) fn check_range(text: &str, path: &str, errors: &mut Vec<FieldError>) {
-    errors.extend(range_fault(text).map(|why| FieldError::invalid_text(path, text, why)));
+pub(crate) fn check_cidr(text: &str, path: &str, errors: &mut Vec<FieldError>) {
+    errors.extend(cidr_error(text).map(|detail| FieldError::invalid_text(path, text, detail)));
 }
 
-/// Checks a changed NetworkPolicy: ranges that were wrong before may stay.
+/// Drops the errors for CIDRs that were already invalid before an update.
 ///
 /// Source: as above, `ValidateNetworkPolicyUpdate`.
-pub(super) fn forgive_policy(known: &[FieldError], found: &mut Vec<FieldError>) {
-    let is_known = |error: &FieldError| {
-        known.iter().any(|own| own.value == error.value && own.detail == error.detail)
+pub(super) fn ratchet_network_policy_errors(
+    old_errors: &[FieldError],
+    errors: &mut Vec<FieldError>,
+) {
+    let is_old = |error: &FieldError| {
+        old_errors.iter().any(|old| old.value == error.value && old.detail == error.detail)
     };
-    found.retain(|error| {
-        !error.path.contains(".ipBlock.") || error.detail == SUBSET || !is_known(error)
+    errors.retain(|error| {
+        !error.path.contains(".ipBlock.") || error.detail == SUBSET_ERROR || !is_old(error)
     });
 }
 
@@ -139,15 +146,18 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_range_lies_in_a_larger_one() {
+    fn detects_strict_subnets() {
         let within = |inner: &str, outer: &str| {
-            is_within(range(inner).expect("a range"), range(outer).expect("a range"))
+            is_strict_subnet(
+                parse_cidr(inner).expect("a range"),
+                parse_cidr(outer).expect("a range"),
+            )
         };
         assert!(within("10.0.0.0/25", "10.0.0.0/24"));
         assert!(within("192.168.1.0/24", "0.0.0.0/0"));
         assert!(!within("10.1.0.0/24", "10.0.0.0/24"));
         assert!(!within("10.0.0.0/24", "10.0.0.0/24"));
         assert!(!within("fd00::/8", "0.0.0.0/0"));
-        assert_eq!((range("10.0.0.1"), range("10.0.0.0/33")), (None, None));
+        assert_eq!((parse_cidr("10.0.0.1"), parse_cidr("10.0.0.0/33")), (None, None));
     }
 }

@@ -3,26 +3,26 @@
 //! Source: kubernetes/apimachinery:pkg/api/validation/objectmeta.go, pkg/util/validation.
 
 use crate::api::name_syntax::{
-    LABEL_LENGTH_MAX, dns1123_label_faults, dns1123_subdomain_faults, is_label_value,
-    is_qualified_name, label_key_faults, without_last_dash,
+    LABEL_LENGTH_MAX, dns1123_label_errors, dns1123_subdomain_errors, is_label_value,
+    is_qualified_name, label_key_errors, mask_trailing_dash,
 };
 use crate::api::{Kind, Labels, Object, ObjectMeta, OwnerReference};
 
 use super::FieldError;
-use super::ip_addresses::name_faults;
+use super::ip_addresses::ip_name_errors;
 
-pub(crate) const DNS1035: &str = "a DNS-1035 label must consist of lower case alphanumeric characters or '-', start with an alphabetic character, and end with an alphanumeric character (e.g. 'my-name',  or 'abc-123', regex used for validation is '[a-z]([-a-z0-9]*[a-z0-9])?')";
-pub(crate) const LABEL_VALUE: &str = "a valid label must be an empty string or consist of alphanumeric characters, '-', '_' or '.', and must start and end with an alphanumeric character (e.g. 'MyValue',  or 'my_value',  or '12345', regex used for validation is '(([A-Za-z0-9][-A-Za-z0-9_.]*)?[A-Za-z0-9])?')";
+pub(crate) const DNS1035_ERROR: &str = "a DNS-1035 label must consist of lower case alphanumeric characters or '-', start with an alphabetic character, and end with an alphanumeric character (e.g. 'my-name',  or 'abc-123', regex used for validation is '[a-z]([-a-z0-9]*[a-z0-9])?')";
+pub(crate) const LABEL_VALUE_ERROR: &str = "a valid label must be an empty string or consist of alphanumeric characters, '-', '_' or '.', and must start and end with an alphanumeric character (e.g. 'MyValue',  or 'my_value',  or '12345', regex used for validation is '(([A-Za-z0-9][-A-Za-z0-9_.]*)?[A-Za-z0-9])?')";
 
-/// Longest annotations of one object, keys and values together \[bytes\].
+/// The maximum total size of an object's annotation keys and values.
 /// Source: kubernetes/apimachinery:pkg/api/validation/objectmeta.go, `TotalAnnotationSizeLimitB`.
 const ANNOTATIONS_BYTES_MAX: usize = 256 * 1024;
 
-/// Kinds whose names only have to fit into a path.
-/// Source: kubernetes/kubernetes:pkg/apis/rbac/validation/validation.go, `ValidateRBACName`.
-/// A trust bundle is called after its signer, with colons; its own rules look at the rest.
-/// Budgets and the Events of `v1` have no rule of their own for it.
-const PATH_SEGMENTS: [Kind; 7] = [
+/// Kinds whose names only need to be valid path segments.
+/// Source: kubernetes/kubernetes:pkg/apis/rbac/validation/validation.go, `ValidateRBACName`. A
+/// ClusterTrustBundle's name contains its signer with colons and is validated separately.
+/// PodDisruptionBudgets and `v1` Events have no name rule of their own.
+const PATH_SEGMENT_KINDS: [Kind; 7] = [
     Kind::Event,
     Kind::PodDisruptionBudget,
     Kind::Role,
@@ -38,7 +38,7 @@ pub(super) fn is_path_segment(name: &str) -> bool {
 }
 
 /// Source: as above, `IsPathSegmentName`.
-fn path_segment_faults(name: &str) -> Vec<String> {
+fn path_segment_errors(name: &str) -> Vec<String> {
     if name == "." || name == ".." {
         return vec![format!("may not be '{name}'")];
     }
@@ -46,23 +46,20 @@ fn path_segment_faults(name: &str) -> Vec<String> {
     illegal.map(|part| format!("may not contain '{part}'")).collect()
 }
 
-/// Tells each fault of a text that should be a DNS label.
-pub(crate) fn no_label(path: impl AsRef<str>, text: &str, errors: &mut Vec<FieldError>) {
-    say(path.as_ref(), text, &dns1123_label_faults(text), errors);
+pub(crate) fn check_dns_label(path: impl AsRef<str>, text: &str, errors: &mut Vec<FieldError>) {
+    push_invalid(path.as_ref(), text, &dns1123_label_errors(text), errors);
 }
 
-/// Tells each fault of a text that should be a DNS name.
-pub(super) fn no_subdomain(path: impl AsRef<str>, text: &str, errors: &mut Vec<FieldError>) {
-    say(path.as_ref(), text, &dns1123_subdomain_faults(text), errors);
+pub(super) fn check_dns_subdomain(path: impl AsRef<str>, text: &str, errors: &mut Vec<FieldError>) {
+    push_invalid(path.as_ref(), text, &dns1123_subdomain_errors(text), errors);
 }
 
-/// Tells each fault of a text that should fit into a path.
-pub(super) fn no_path_segment(path: &str, text: &str, errors: &mut Vec<FieldError>) {
-    say(path, text, &path_segment_faults(text), errors);
+pub(super) fn check_path_segment(path: &str, text: &str, errors: &mut Vec<FieldError>) {
+    push_invalid(path, text, &path_segment_errors(text), errors);
 }
 
-fn say(path: &str, text: &str, faults: &[String], errors: &mut Vec<FieldError>) {
-    errors.extend(faults.iter().map(|why| FieldError::invalid_text(path, text, why)));
+fn push_invalid(path: &str, text: &str, details: &[String], errors: &mut Vec<FieldError>) {
+    errors.extend(details.iter().map(|detail| FieldError::invalid_text(path, text, detail)));
 }
 
 /// Checks the metadata of a new object.
@@ -73,7 +70,7 @@ pub(super) fn check(object: &Object, errors: &mut Vec<FieldError>) {
         if meta.namespace.is_empty() {
             errors.push(FieldError::required("metadata.namespace", ""));
         } else {
-            no_label("metadata.namespace", &meta.namespace, errors);
+            check_dns_label("metadata.namespace", &meta.namespace, errors);
         }
     } else if !meta.namespace.is_empty() {
         errors.push(FieldError::forbidden("metadata.namespace", "not allowed on this type"));
@@ -84,26 +81,26 @@ pub(super) fn check(object: &Object, errors: &mut Vec<FieldError>) {
     }
 }
 
-/// Checks that whoever holds an object back says who he is.
+/// Validates the finalizer names.
 ///
 /// Source: kubernetes/kubernetes:pkg/apis/core/validation/validation.go `validateKubeFinalizerName`,
 /// pkg/apis/core/helper/helpers.go `standardFinalizers`.
 fn check_finalizers(meta: &ObjectMeta, errors: &mut Vec<FieldError>) {
-    for (place, finalizer) in meta.finalizers.iter().enumerate() {
-        check_finalizer(finalizer, &|| format!("metadata.finalizers[{place}]"), errors);
+    for (index, finalizer) in meta.finalizers.iter().enumerate() {
+        check_finalizer(finalizer, &|| format!("metadata.finalizers[{index}]"), errors);
     }
 }
 
-/// A finalizer is a standard one or has a domain.
+/// A finalizer must be a standard name or have a domain prefix.
 pub(crate) fn check_finalizer(
     finalizer: &str,
     at: &dyn Fn() -> String,
     errors: &mut Vec<FieldError>,
 ) {
-    let known = ["foregroundDeletion", "kubernetes", "orphan"];
-    if !finalizer.contains('/') && !known.contains(&finalizer) {
-        let why = "name is neither a standard finalizer name nor is it fully qualified";
-        errors.push(FieldError::invalid_text(at(), finalizer, why));
+    let standard = ["foregroundDeletion", "kubernetes", "orphan"];
+    if !finalizer.contains('/') && !standard.contains(&finalizer) {
+        let detail = "name is neither a standard finalizer name nor is it fully qualified";
+        errors.push(FieldError::invalid_text(at(), finalizer, detail));
     }
 }
 
@@ -111,76 +108,76 @@ pub(crate) fn check_finalizer(
 pub(super) fn check_update(meta: &ObjectMeta, stored: &ObjectMeta, errors: &mut Vec<FieldError>) {
     check_common(meta, errors);
     if stored.is_terminating() {
-        let mut new = meta.finalizers.iter().filter(|it| !stored.finalizers.contains(it));
+        let mut new = meta.finalizers.iter().filter(|name| !stored.finalizers.contains(name));
         if let Some(new) = new.next() {
-            let why = format!(
+            let detail = format!(
                 "no new finalizers can be added if the object is being deleted, found new finalizers []string{{{new:?}}}"
             );
-            errors.push(FieldError::forbidden("metadata.finalizers", &why));
+            errors.push(FieldError::forbidden("metadata.finalizers", &detail));
         }
     }
-    check_kept(meta, stored, errors);
+    check_immutable_fields(meta, stored, errors);
 }
 
-/// What nobody changes after an object was made.
+/// Rejects changes to metadata that is immutable after creation.
 ///
 /// Source: kubernetes/apimachinery:pkg/api/validation/objectmeta.go
 /// `ValidateObjectMetaAccessorUpdate`.
-fn check_kept(meta: &ObjectMeta, stored: &ObjectMeta, errors: &mut Vec<FieldError>) {
-    const KEPT: &str = "field is immutable";
+fn check_immutable_fields(meta: &ObjectMeta, stored: &ObjectMeta, errors: &mut Vec<FieldError>) {
+    const IMMUTABLE: &str = "field is immutable";
     for (field, new, old) in
         [("name", &meta.name, &stored.name), ("namespace", &meta.namespace, &stored.namespace)]
     {
         if new != old {
-            errors.push(FieldError::invalid_text(format!("metadata.{field}"), new, KEPT));
+            errors.push(FieldError::invalid_text(format!("metadata.{field}"), new, IMMUTABLE));
         }
     }
     if meta.uid != stored.uid {
         let uid = if meta.uid.is_unset() { String::new() } else { meta.uid.to_string() };
-        errors.push(FieldError::invalid_text("metadata.uid", &uid, KEPT));
+        errors.push(FieldError::invalid_text("metadata.uid", &uid, IMMUTABLE));
     }
     if meta.generation < stored.generation {
-        let shown = meta.generation.to_string();
-        errors.push(FieldError::invalid("metadata.generation", shown, "must not be decremented"));
+        let value = meta.generation.to_string();
+        errors.push(FieldError::invalid("metadata.generation", value, "must not be decremented"));
     }
     for (field, new, old) in [
         ("creationTimestamp", meta.creation_timestamp, stored.creation_timestamp),
         ("deletionTimestamp", meta.deletion_timestamp, stored.deletion_timestamp),
     ] {
         if new != old {
-            let shown = new.map_or("null".to_owned(), |time| format!("{:?}", time.rfc3339()));
-            errors.push(FieldError::invalid(format!("metadata.{field}"), shown, KEPT));
+            let value = new.map_or("null".to_owned(), |time| format!("{:?}", time.rfc3339()));
+            errors.push(FieldError::invalid(format!("metadata.{field}"), value, IMMUTABLE));
         }
     }
     let grace = meta.deletion_grace_period_seconds;
     if grace != stored.deletion_grace_period_seconds {
-        let shown = grace.map_or("null".to_owned(), |seconds| seconds.to_string());
-        errors.push(FieldError::invalid("metadata.deletionGracePeriodSeconds", shown, KEPT));
+        let value = grace.map_or("null".to_owned(), |seconds| seconds.to_string());
+        errors.push(FieldError::invalid("metadata.deletionGracePeriodSeconds", value, IMMUTABLE));
     }
 }
 
 /// Source: kubernetes/apimachinery:pkg/api/validation/objectmeta.go `ValidateObjectMetaAccessor`.
 fn check_name(kind: Kind, meta: &ObjectMeta, errors: &mut Vec<FieldError>) {
-    let is_segment = PATH_SEGMENTS.contains(&kind);
-    let faults = if matches!(kind, Kind::Service | Kind::Namespace | Kind::StatefulSet) {
-        dns1123_label_faults
+    let is_segment = PATH_SEGMENT_KINDS.contains(&kind);
+    let validate = if matches!(kind, Kind::Service | Kind::Namespace | Kind::StatefulSet) {
+        dns1123_label_errors
     } else if is_segment {
-        path_segment_faults
+        path_segment_errors
     } else if kind == Kind::IPAddress {
-        name_faults
+        ip_name_errors
     } else {
-        dns1123_subdomain_faults
+        dns1123_subdomain_errors
     };
-    let start = meta.generate_name.as_str();
-    if !start.is_empty() {
-        let checked = if is_segment { start.into() } else { without_last_dash(start) };
-        say("metadata.generateName", start, &faults(&checked), errors);
+    let prefix = meta.generate_name.as_str();
+    if !prefix.is_empty() {
+        let checked = if is_segment { prefix.into() } else { mask_trailing_dash(prefix) };
+        push_invalid("metadata.generateName", prefix, &validate(&checked), errors);
     }
     if meta.name.is_empty() {
-        let why = "name or generateName is required";
-        errors.push(FieldError::required("metadata.name", why));
+        let detail = "name or generateName is required";
+        errors.push(FieldError::required("metadata.name", detail));
     } else {
-        say("metadata.name", &meta.name, &faults(&meta.name), errors);
+        push_invalid("metadata.name", &meta.name, &validate(&meta.name), errors);
     }
 }
 
@@ -188,12 +185,12 @@ fn check_common(meta: &ObjectMeta, errors: &mut Vec<FieldError>) {
     check_labels(&meta.labels, "metadata.labels", errors);
     check_annotations(&meta.annotations, "metadata.annotations", errors);
     for finalizer in &meta.finalizers {
-        check_key(finalizer, "metadata.finalizers", errors);
+        check_label_key(finalizer, "metadata.finalizers", errors);
     }
-    let holds = |name: &str| meta.finalizers.iter().any(|own| own == name);
-    if holds("orphan") && holds("foregroundDeletion") {
-        let why = "finalizer orphan and foregroundDeletion cannot be both set";
-        errors.push(FieldError::invalid_json("metadata.finalizers", &meta.finalizers, why));
+    let has = |name: &str| meta.finalizers.iter().any(|finalizer| finalizer == name);
+    if has("orphan") && has("foregroundDeletion") {
+        let detail = "finalizer orphan and foregroundDeletion cannot be both set";
+        errors.push(FieldError::invalid_json("metadata.finalizers", &meta.finalizers, detail));
     }
     check_owners(&meta.owner_references, errors);
 }
@@ -207,25 +204,25 @@ fn check_owners(owners: &[OwnerReference], errors: &mut Vec<FieldError>) {
         let mut parts = version.rsplit('/');
         if parts.next().is_none_or(str::is_empty) || parts.count() > 1 {
             let path = format!("{PATH}[{index}].apiVersion");
-            let why = "must be <group>/<version> or <version>";
-            errors.push(FieldError::invalid_text(path, version, why));
+            let detail = "must be <group>/<version> or <version>";
+            errors.push(FieldError::invalid_text(path, version, detail));
         }
         if owner.name.is_empty() {
             let path = format!("{PATH}[{index}].name");
             errors.push(FieldError::required(path, "must not be empty"));
         }
         if owner.kind == Kind::Event {
-            let why = "/v1, Kind=Event is disallowed from being an owner";
-            errors.push(FieldError::invalid_json(format!("{PATH}[{index}]"), owner, why));
+            let detail = "/v1, Kind=Event is disallowed from being an owner";
+            errors.push(FieldError::invalid_json(format!("{PATH}[{index}]"), owner, detail));
         }
         match controller {
-            // The server drops a reference that stands twice.
+            // The server drops duplicate references.
             Some(first) if owner.controller && first != owner => {
-                let why = format!(
+                let detail = format!(
                     "Only one reference can have Controller set to true. Found \"true\" in references for {}/{} and {}/{}",
                     first.kind, first.name, owner.kind, owner.name
                 );
-                errors.push(FieldError::invalid_json(PATH, &owners, &why));
+                errors.push(FieldError::invalid_json(PATH, &owners, &detail));
             }
             None if owner.controller => controller = Some(owner),
             Some(_) | None => {}
@@ -239,43 +236,42 @@ fn check_owners(owners: &[OwnerReference], errors: &mut Vec<FieldError>) {
 pub(super) fn check_domain_path(name: &str, path: &str, errors: &mut Vec<FieldError>) {
     const PATH: &str =
         "Invalid path (regex used for validation is '[A-Za-z0-9/\\-._~%!$&'()*+,;=:]+')";
-    let fits = |byte: u8| byte.is_ascii_alphanumeric() || b"/-._~%!$&'()*+,;=:".contains(&byte);
+    let is_valid = |byte: u8| byte.is_ascii_alphanumeric() || b"/-._~%!$&'()*+,;=:".contains(&byte);
     match name.split_once('/') {
         _ if name.is_empty() => errors.push(FieldError::required(path, "")),
         Some((domain, rest)) if !domain.is_empty() && !rest.is_empty() => {
-            no_subdomain(path, domain, errors);
-            if !rest.bytes().all(fits) {
+            check_dns_subdomain(path, domain, errors);
+            if !rest.bytes().all(is_valid) {
                 errors.push(FieldError::invalid_text(path, rest, PATH));
             }
         }
         Some(_) | None => {
-            let why = "must be a domain-prefixed path (such as \"acme.io/foo\")";
-            errors.push(FieldError::invalid_text(path, name, why));
+            let detail = "must be a domain-prefixed path (such as \"acme.io/foo\")";
+            errors.push(FieldError::invalid_text(path, name, detail));
         }
     }
 }
 
 /// Checks the key of a label or annotation.
-pub(crate) fn check_key(key: &str, path: &str, errors: &mut Vec<FieldError>) {
-    let faults = label_key_faults(key);
-    errors.extend(faults.iter().map(|fault| FieldError::invalid_text(path, key, fault)));
+pub(crate) fn check_label_key(key: &str, path: &str, errors: &mut Vec<FieldError>) {
+    let details = label_key_errors(key);
+    errors.extend(details.iter().map(|detail| FieldError::invalid_text(path, key, detail)));
 }
 
-/// Checks the value of a label.
-pub(super) fn check_value(value: &str, path: &str, errors: &mut Vec<FieldError>) {
+pub(super) fn check_label_value(value: &str, path: &str, errors: &mut Vec<FieldError>) {
     if value.len() > LABEL_LENGTH_MAX {
-        let why = format!("must be no more than {LABEL_LENGTH_MAX} bytes");
-        errors.push(FieldError::invalid_text(path, value, &why));
+        let detail = format!("must be no more than {LABEL_LENGTH_MAX} bytes");
+        errors.push(FieldError::invalid_text(path, value, &detail));
     } else if !is_label_value(value) {
-        errors.push(FieldError::invalid_text(path, value, LABEL_VALUE));
+        errors.push(FieldError::invalid_text(path, value, LABEL_VALUE_ERROR));
     }
 }
 
 /// Checks keys and values of labels.
 pub(super) fn check_labels(labels: &Labels, path: &str, errors: &mut Vec<FieldError>) {
     for (key, value) in labels.iter() {
-        check_key(key, path, errors);
-        check_value(value, path, errors);
+        check_label_key(key, path, errors);
+        check_label_value(value, path, errors);
     }
 }
 
@@ -285,7 +281,7 @@ pub(super) fn check_annotations(annotations: &Labels, path: &str, errors: &mut V
     for (key, value) in annotations.iter() {
         size += key.len() + value.len();
         if !is_qualified_name(key) {
-            say(path, key, &label_key_faults(&key.to_ascii_lowercase()), errors);
+            push_invalid(path, key, &label_key_errors(&key.to_ascii_lowercase()), errors);
         }
     }
     if size > ANNOTATIONS_BYTES_MAX {
@@ -298,37 +294,49 @@ mod tests {
     use super::*;
     use crate::api::{Deployment, Namespace, Node, Pod, Service};
 
-    fn said(object: impl Into<Object>) -> Vec<String> {
+    fn error_paths(object: impl Into<Object>) -> Vec<String> {
         let mut errors = Vec::new();
         check(&object.into(), &mut errors);
         errors.into_iter().map(|error| error.path).collect()
     }
 
     #[test]
-    fn names_are_what_each_kind_allows() {
+    fn name_syntax_depends_on_the_kind() {
         let meta = ObjectMeta::named;
         let ok: [String; 0] = [];
-        assert_eq!(said(Pod { metadata: meta("default", "web.1"), ..Pod::default() }), ok);
+        assert_eq!(error_paths(Pod { metadata: meta("default", "web.1"), ..Pod::default() }), ok);
         let name = ["metadata.name"];
-        assert_eq!(said(Pod { metadata: meta("default", "Web"), ..Pod::default() }), name);
-        assert_eq!(said(Service { metadata: meta("default", "a.b"), ..Default::default() }), name);
-        assert_eq!(said(Service { metadata: meta("default", "1web"), ..Default::default() }), ok);
-        assert_eq!(said(Namespace { metadata: meta("", "a.b"), ..Namespace::default() }), name);
+        assert_eq!(error_paths(Pod { metadata: meta("default", "Web"), ..Pod::default() }), name);
+        assert_eq!(
+            error_paths(Service { metadata: meta("default", "a.b"), ..Default::default() }),
+            name
+        );
+        assert_eq!(
+            error_paths(Service { metadata: meta("default", "1web"), ..Default::default() }),
+            ok
+        );
+        assert_eq!(
+            error_paths(Namespace { metadata: meta("", "a.b"), ..Namespace::default() }),
+            name
+        );
     }
 
     #[test]
-    fn namespaces_belong_to_kinds_that_have_them() {
+    fn namespace_must_match_the_kind_scope() {
         let namespace = ["metadata.namespace"];
         let meta = ObjectMeta::named;
-        assert_eq!(said(Node { metadata: meta("default", "n1"), ..Node::default() }), namespace);
         assert_eq!(
-            said(Deployment { metadata: meta("", "x"), ..Deployment::default() }),
+            error_paths(Node { metadata: meta("default", "n1"), ..Node::default() }),
+            namespace
+        );
+        assert_eq!(
+            error_paths(Deployment { metadata: meta("", "x"), ..Deployment::default() }),
             namespace
         );
     }
 
     #[test]
-    fn a_deleted_object_gets_no_new_finalizers() {
+    fn rejects_new_finalizers_on_a_terminating_object() {
         let mut stored = ObjectMeta::named("default", "web");
         stored.deletion_timestamp = Some(Default::default());
         let mut meta = stored.clone();

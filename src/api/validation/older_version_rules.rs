@@ -1,10 +1,10 @@
 //! Validation of older Kubernetes versions: the values that they also reject, and the disabled
 //! fields that they silently drop.
 //!
-//! The rules of each kind are those of the newest version. A rule that became milder lives on here,
-//! behind the feature gate that made it so; so do kinds and fields that came later.
+//! Each kind's own validation follows the newest version. Rules that were later relaxed, and kinds and fields
+//! that were added later, are handled here by feature gate.
 //!
-//! Simplified: a change of a stored object is held to the newest rules only, and keeps all its fields.
+//! Simplified: updates use only the newest rules and drop no fields.
 //! Source: kubernetes/kubernetes:pkg/features/kube_features.go; pkg/api/pod/util.go `DropDisabledPodFields`.
 
 use std::sync::Arc;
@@ -17,39 +17,38 @@ use crate::api::{Kind, Object, PodSpec};
 
 use super::{FieldError, object_meta};
 
-/// The feature gates that made a rule milder, or brought a kind or a field; all are on in the newest
-/// version.
+/// The feature gates that relaxed a rule or added a kind or field. All are on in the newest version.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Gates {
+pub struct ValidationGates {
     /// `RelaxedServiceNameValidation`: the name of a Service may begin with a digit.
     pub relaxed_service_names: bool,
-    /// `HPAScaleToZero`: an autoscaler may go down to no pods at all.
+    /// `HPAScaleToZero`: an autoscaler can scale to zero replicas.
     pub scale_to_zero: bool,
     /// `HPAConfigurableTolerance`: an autoscaler may have a tolerance of its own.
     pub own_tolerance: bool,
-    /// `PodLevelResources`: a pod may ask for resources as a whole.
+    /// `PodLevelResources`: a pod can set pod-level resources.
     pub pod_level_resources: bool,
     /// `ContainerRestartRules`: a container may have a restart policy and rules of its own.
     pub restart_rules: bool,
-    /// `RestartAllContainersOnContainerExits`: such a rule may start the whole pod anew.
+    /// `RestartAllContainersOnContainerExits`: a restart rule can restart all containers.
     pub restart_all: bool,
-    /// `DynamicResourceAllocation`: there are claims to devices.
+    /// `DynamicResourceAllocation`: enables ResourceClaims and related kinds.
     pub device_claims: bool,
-    /// `VolumeAttributesClass`: there is that kind.
+    /// `VolumeAttributesClass`: enables the kind of that name.
     pub attributes_classes: bool,
-    /// `MutatingAdmissionPolicy`: there are such policies and their bindings.
+    /// `MutatingAdmissionPolicy`: enables these policies and their bindings.
     pub mutating_policies: bool,
-    /// `ClusterTrustBundle`: there is that kind.
+    /// `ClusterTrustBundle`: enables the kind of that name.
     pub trust_bundles: bool,
-    /// `PodCertificateRequest`: there is that kind.
+    /// `PodCertificateRequest`: enables the kind of that name.
     pub pod_certificates: bool,
 }
 
-impl Gates {
-    /// All on, or all off.
+impl ValidationGates {
+    /// Sets all gates to `on`.
     #[must_use]
-    pub const fn all(on: bool) -> Gates {
-        Gates {
+    pub const fn all(on: bool) -> ValidationGates {
+        ValidationGates {
             relaxed_service_names: on,
             scale_to_zero: on,
             own_tolerance: on,
@@ -64,10 +63,10 @@ impl Gates {
         }
     }
 
-    /// Whether objects of a kind can be made.
+    /// Whether the API server serves `kind` with these gates.
     #[must_use]
     pub fn serve(self, kind: Kind) -> bool {
-        let later: [(bool, &[Kind]); 5] = [
+        let gated: [(bool, &[Kind]); 5] = [
             (
                 self.device_claims,
                 &[
@@ -85,12 +84,12 @@ impl Gates {
             (self.trust_bundles, &[Kind::ClusterTrustBundle]),
             (self.pod_certificates, &[Kind::PodCertificateRequest]),
         ];
-        later.iter().all(|(is_on, kinds)| *is_on || !kinds.contains(&kind))
+        gated.iter().all(|(is_on, kinds)| *is_on || !kinds.contains(&kind))
     }
 
-    /// Takes the fields whose gates are off out of a new object.
+    /// Removes the fields of disabled features from a new object.
     pub fn drop_disabled(self, object: &mut Object) {
-        if self == Gates::all(true) {
+        if self == ValidationGates::all(true) {
             return;
         }
         if let (Object::HorizontalPodAutoscaler(scaler), false) = (&mut *object, self.own_tolerance)
@@ -99,7 +98,7 @@ impl Gates {
             let rules = [&mut behavior.scale_up, &mut behavior.scale_down].into_iter().flatten();
             rules.for_each(|rules| rules.tolerance = None);
         }
-        // Simplified: a template keeps them; the pods that are made of it lose them.
+        // Simplified: the fields are dropped from pods but not from templates.
         let Object::Pod(pod) = object else { return };
         let mut spec = PodSpec::clone(&pod.spec);
         if !self.pod_level_resources {
@@ -108,42 +107,44 @@ impl Gates {
         if !self.restart_rules {
             drop_restart_rules(&mut spec);
         }
-        // A spec that loses nothing stays shared with its template.
+        // An unchanged spec stays shared with its template.
         if *pod.spec != spec {
             Arc::make_mut(pod).spec = spec.into();
         }
     }
 }
 
-/// Only sidecars keep their policy; they were there before.
+/// Sidecars keep their restart policy, because they predate this feature.
 ///
 /// Source: `dropContainerRestartRules`.
 fn drop_restart_rules(spec: &mut PodSpec) {
     let lists =
         [("initContainers", &mut spec.init_containers), ("containers", &mut spec.containers)];
     for (list, containers) in lists {
-        let stays = |own: &RestartPolicy| list == "initContainers" && *own == RestartPolicy::Always;
-        let mut all = containers.to_vec();
-        all.iter_mut().for_each(|own| own.restart_policy = own.restart_policy.filter(stays));
-        *containers = all.into();
-        let mut left = spec.rest.get(list).cloned();
-        let each = left.iter_mut().filter_map(Value::as_array_mut).flatten();
-        for fields in each.filter_map(Value::as_object_mut) {
+        let is_sidecar =
+            |policy: &RestartPolicy| list == "initContainers" && *policy == RestartPolicy::Always;
+        let mut updated = containers.to_vec();
+        updated.iter_mut().for_each(|container| {
+            container.restart_policy = container.restart_policy.filter(is_sidecar)
+        });
+        *containers = updated.into();
+        let mut raw = spec.rest.get(list).cloned();
+        let entries = raw.iter_mut().filter_map(Value::as_array_mut).flatten();
+        for fields in entries.filter_map(Value::as_object_mut) {
             fields.remove("restartPolicyRules");
         }
-        spec.rest.set(list, left);
+        spec.rest.set(list, raw);
     }
 }
 
-/// The rules of containers that would start the whole pod anew.
-fn check_actions(spec: &PodSpec, path: &str, errors: &mut Vec<FieldError>) {
+fn reject_restart_all_action(spec: &PodSpec, path: &str, errors: &mut Vec<FieldError>) {
     for list in ["initContainers", "containers"] {
-        for (container, own) in super::items(spec.rest.get(list)) {
-            for (place, rule) in super::items(own.get("restartPolicyRules")) {
-                let action = super::text(rule, "action");
+        for (container, json) in super::indexed_items(spec.rest.get(list)) {
+            for (index, rule) in super::indexed_items(json.get("restartPolicyRules")) {
+                let action = super::str_field(rule, "action");
                 if action == "RestartAllContainers" {
                     let path =
-                        format!("{path}.{list}[{container}].restartPolicyRules[{place}].action");
+                        format!("{path}.{list}[{container}].restartPolicyRules[{index}].action");
                     errors.push(FieldError::not_supported(path, action, &["Restart"]));
                 }
             }
@@ -151,27 +152,27 @@ fn check_actions(spec: &PodSpec, path: &str, errors: &mut Vec<FieldError>) {
     }
 }
 
-/// Everything that is wrong with a new object only where a gate is off.
+/// Returns the additional errors of a new object when feature gates are off.
 #[must_use]
-pub fn older(object: &Object, gates: Gates) -> Vec<FieldError> {
+pub fn validate_for_older_version(object: &Object, gates: ValidationGates) -> Vec<FieldError> {
     let mut errors = Vec::new();
     let name = &object.meta().name;
     if let Object::Service(_) = object
         && !gates.relaxed_service_names
         && !is_dns1035_label(name)
     {
-        errors.push(FieldError::invalid_text("metadata.name", name, object_meta::DNS1035));
+        errors.push(FieldError::invalid_text("metadata.name", name, object_meta::DNS1035_ERROR));
     }
     if let Object::HorizontalPodAutoscaler(scaler) = object
         && !gates.scale_to_zero
         && scaler.spec.min_replicas == 0
     {
-        let why = "must be greater than or equal to 1";
-        errors.push(FieldError::invalid("spec.minReplicas", "0", why));
+        let detail = "must be greater than or equal to 1";
+        errors.push(FieldError::invalid("spec.minReplicas", "0", detail));
     }
     if let Some(spec) = object.pod_spec().filter(|_| gates.restart_rules && !gates.restart_all) {
         let path = if object.kind() == Kind::Pod { "spec" } else { "spec.template.spec" };
-        check_actions(spec, path, &mut errors);
+        reject_restart_all_action(spec, path, &mut errors);
     }
     errors
 }
@@ -179,29 +180,33 @@ pub fn older(object: &Object, gates: Gates) -> Vec<FieldError> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::api::validation::create;
+    use crate::api::validation::validate_create;
     use crate::api::{ObjectMeta, Service};
     use serde_json::json;
 
-    const OLD: Gates = Gates::all(false);
-    const NEW: Gates = Gates::all(true);
+    const OLD: ValidationGates = ValidationGates::all(false);
+    const NEW: ValidationGates = ValidationGates::all(true);
 
     #[test]
-    fn what_came_later_is_dropped_or_not_served() {
+    fn disabled_gates_drop_fields_and_hide_kinds() {
         let rules = json!([{"action": "RestartAllContainers", "exitCodes": {"operator": "In", "values": [3]}}]);
         let container = json!({"name": "c", "image": "x", "restartPolicy": "Never", "restartPolicyRules": rules});
         let spec = json!({"resources": {"requests": {"cpu": "1"}}, "containers": [container]});
         let pod = Object::from_json(Kind::Pod, json!({"spec": spec})).expect("a pod");
-        let kept = |gates: Gates| {
-            let mut own = pod.clone();
-            gates.drop_disabled(&mut own);
-            let json = own.to_json();
+        let retained = |gates: ValidationGates| {
+            let mut copy = pod.clone();
+            gates.drop_disabled(&mut copy);
+            let json = copy.to_json();
             ["resources", "containers/0/restartPolicy", "containers/0/restartPolicyRules"]
                 .map(|field| json.pointer(&format!("/spec/{field}")).is_some())
         };
-        assert_eq!((kept(NEW), kept(OLD)), ([true; 3], [false; 3]));
+        assert_eq!((retained(NEW), retained(OLD)), ([true; 3], [false; 3]));
         assert_eq!(
-            (older(&pod, NEW).len(), older(&pod, Gates { restart_all: false, ..NEW }).len()),
+            (
+                validate_for_older_version(&pod, NEW).len(),
+                validate_for_older_version(&pod, ValidationGates { restart_all: false, ..NEW })
+                    .len()
+            ),
             (0, 1)
         );
         assert!(
@@ -210,7 +215,7 @@ mod tests {
     }
 
     #[test]
-    fn what_became_allowed_is_refused_only_where_its_gate_is_off() {
+    fn relaxed_rules_reject_only_when_their_gate_is_off() {
         let spec = serde_json::from_value(json!({"ports": [{"port": 80}]})).expect("a spec");
         let metadata = ObjectMeta::named("default", "1web");
         let service = Service { metadata, spec };
@@ -228,10 +233,10 @@ mod tests {
             [(Object::from(service), "metadata.name"), (scaler, "spec.minReplicas")]
         {
             object.complete();
-            assert_eq!(create(&object), []);
-            assert_eq!(older(&object, NEW), []);
-            let refused = older(&object, OLD);
-            assert_eq!(refused.first().map(|error| error.path.as_str()), Some(path));
+            assert_eq!(validate_create(&object), []);
+            assert_eq!(validate_for_older_version(&object, NEW), []);
+            let errors = validate_for_older_version(&object, OLD);
+            assert_eq!(errors.first().map(|error| error.path.as_str()), Some(path));
         }
     }
 }

@@ -6,47 +6,51 @@ use serde_json::{Value, json};
 
 use crate::api::name_syntax::{
     is_dns1123_label, is_dns1123_subdomain, is_label_value, is_port_name, is_port_number,
-    is_qualified_name, port_name_faults,
+    is_qualified_name, port_name_errors,
 };
 use crate::api::pod::{ContainerPort, Probe, RestartPolicy};
 use crate::api::{Container, Pod, PodSpec, Taint, TaintEffect, Toleration};
 
-use super::affinity::{check_affinity, check_spreading};
+use super::affinity::{check_affinity, check_topology_spread};
 use super::container_handlers::check_hooks;
 use super::container_resources::{check_overhead, check_resources};
 use super::env::check_environment;
-use super::host_ports::check_shared_ports;
-use super::object_meta::{check_key, check_labels, check_value, no_label, no_subdomain};
-use super::pod_cross_field::{check_handlers, check_host_ports, check_init, check_volumes};
-use super::pod_host::check_host;
-use super::pod_volumes::check_made_claims;
-use super::security_annotations::{check_agreement, check_profiles};
-use super::security_context::check_security;
-use super::windows_pods::check_system;
+use super::host_ports::check_host_port_conflicts;
+use super::object_meta::{
+    check_dns_label, check_dns_subdomain, check_label_key, check_label_value, check_labels,
+};
+use super::pod_cross_field::{
+    check_handlers, check_host_ports, check_init_container, check_volumes,
+};
+use super::pod_host::check_host_settings;
+use super::pod_volumes::check_ephemeral_claim_names;
+use super::security_annotations::{check_annotations_match_fields, check_profiles};
+use super::security_context::check_security_contexts;
+use super::windows_pods::check_os;
 use super::{
-    FieldError, container_fields, items, not_negative, pod_level_fields, probe_targets, text,
+    FieldError, check_non_negative, container_fields, indexed_items, pod_level_fields,
+    probe_targets, str_field,
 };
 
 pub(super) const PROTOCOLS: [&str; 3] = ["SCTP", "TCP", "UDP"];
 pub(super) const PORT_RANGE: &str = "must be between 1 and 65535, inclusive";
-/// Who mirrors a static pod says so with this.
+/// The annotation that marks the mirror pod of a static pod.
 pub(super) const MIRROR: &str = "kubernetes.io/config.mirror";
 /// Pods that cost less are deleted first.
 const DELETION_COST: &str = "controller.kubernetes.io/pod-deletion-cost";
 
-/// Checks a pod.
 pub(crate) fn check(pod: &Pod, errors: &mut Vec<FieldError>) {
     check_annotations(pod, errors);
     check_profiles(&pod.metadata.annotations, &pod.spec, "metadata.annotations", errors);
     check_spec(&pod.spec, "spec", errors);
     check_images(&pod.spec, errors);
-    check_tokens(&pod.spec, errors);
-    check_made_claims(pod, errors);
-    check_new(&pod.spec, errors);
-    check_agreement(pod, errors);
+    check_token_projections(&pod.spec, errors);
+    check_ephemeral_claim_names(pod, errors);
+    check_create_only(&pod.spec, errors);
+    check_annotations_match_fields(pod, errors);
 }
 
-/// Checks the annotations that mean something to Kubernetes.
+/// Validates the annotations that Kubernetes interprets.
 ///
 /// Source: kubernetes/kubernetes:pkg/apis/core/validation/validation.go
 /// `ValidatePodSpecificAnnotations`, pkg/apis/core/helper/helpers.go
@@ -57,78 +61,79 @@ pub(super) fn check_annotations(pod: &Pod, errors: &mut Vec<FieldError>) {
     if let Some(value) = annotations.get(MIRROR)
         && pod.spec.node_name.is_empty()
     {
-        let why = "must set spec.nodeName if mirror pod annotation is set";
-        errors.push(FieldError::invalid_text(path(MIRROR), value, why));
+        let detail = "must set spec.nodeName if mirror pod annotation is set";
+        errors.push(FieldError::invalid_text(path(MIRROR), value, detail));
     }
     if let Some(cost) = annotations.get(DELETION_COST) {
-        let odd = cost.starts_with('+') || cost.starts_with('0') && cost != "0";
-        if odd || cost.parse::<i32>().is_err() {
-            let why = "must be a 32bit integer";
-            errors.push(FieldError::invalid_text(path(DELETION_COST), cost, why));
+        let non_canonical = cost.starts_with('+') || cost.starts_with('0') && cost != "0";
+        if non_canonical || cost.parse::<i32>().is_err() {
+            let detail = "must be a 32bit integer";
+            errors.push(FieldError::invalid_text(path(DELETION_COST), cost, detail));
         }
     }
 }
 
-/// Checks what is asked of new pods only, and not of templates.
+/// The rules that apply only to new pods, not to templates.
 ///
 /// Source: kubernetes/kubernetes:pkg/apis/core/validation/validation.go `ValidatePodCreate`,
 /// plugin/pkg/admission/runtimeclass/admission.go `validateOverhead`.
-fn check_new(spec: &PodSpec, errors: &mut Vec<FieldError>) {
+fn check_create_only(spec: &PodSpec, errors: &mut Vec<FieldError>) {
     if !spec.node_name.is_empty() && !spec.scheduling_gates.is_empty() {
-        let why = "cannot be set until all schedulingGates have been cleared";
-        errors.push(FieldError::forbidden("spec.nodeName", why));
+        let detail = "cannot be set until all schedulingGates have been cleared";
+        errors.push(FieldError::forbidden("spec.nodeName", detail));
     }
-    if spec.rest.get("ephemeralContainers").is_some_and(|own| own != &json!([])) {
+    if spec.rest.get("ephemeralContainers").is_some_and(|list| list != &json!([])) {
         errors.push(FieldError::forbidden("spec.ephemeralContainers", "cannot be set on create"));
     }
     if !spec.overhead.is_empty() && spec.rest.get("runtimeClassName").is_none() {
-        let why = "Pod Overhead set without corresponding RuntimeClass defined Overhead";
-        errors.push(FieldError::forbidden("spec.overhead", why));
+        let detail = "Pod Overhead set without corresponding RuntimeClass defined Overhead";
+        errors.push(FieldError::forbidden("spec.overhead", detail));
     }
 }
 
-/// Checks the names of images as only those of pods are checked: templates have ever been allowed a
-/// blank, which something else replaces.
+/// Rejects whitespace around image names. Templates are exempt, because a blank has always been allowed there
+/// as a placeholder.
 ///
 /// Source: kubernetes/kubernetes:pkg/apis/core/validation/validation.go `validateContainerOnlyForPod`.
 pub(super) fn check_images(spec: &PodSpec, errors: &mut Vec<FieldError>) {
     for (list, containers) in
         [("containers", &spec.containers), ("initContainers", &spec.init_containers)]
     {
-        for (place, container) in containers.iter().enumerate() {
+        for (index, container) in containers.iter().enumerate() {
             if container.image.trim() != container.image {
-                let why = "must not have leading or trailing whitespace";
-                let path = format!("spec.{list}[{place}].image");
-                errors.push(FieldError::invalid_text(path, &container.image, why));
+                let detail = "must not have leading or trailing whitespace";
+                let path = format!("spec.{list}[{index}].image");
+                errors.push(FieldError::invalid_text(path, &container.image, detail));
             }
         }
     }
     check_image_volumes(spec, errors);
 }
 
-/// Checks that a volume with the files of an image has one; in a template somebody else may add it.
+/// An image volume needs a reference. Templates are exempt, because it may be added later.
 fn check_image_volumes(spec: &PodSpec, errors: &mut Vec<FieldError>) {
-    for (place, volume) in items(spec.rest.get("volumes")) {
-        if volume.get("image").is_some_and(|image| text(image, "reference").is_empty()) {
-            let path = format!("spec.volumes[{place}].image.reference");
+    for (index, volume) in indexed_items(spec.rest.get("volumes")) {
+        if volume.get("image").is_some_and(|image| str_field(image, "reference").is_empty()) {
+            let path = format!("spec.volumes[{index}].image.reference");
             errors.push(FieldError::required(path, ""));
         }
     }
 }
 
-/// Checks that a token belongs to somebody.
-pub(super) fn check_tokens(spec: &PodSpec, errors: &mut Vec<FieldError>) {
+/// A projected service account token requires `serviceAccountName`.
+pub(super) fn check_token_projections(spec: &PodSpec, errors: &mut Vec<FieldError>) {
     if !spec.service_account_name.is_empty() {
         return;
     }
-    for (volume, place) in spec.volumes.iter().zip(0..) {
+    for (volume, index) in spec.volumes.iter().zip(0..) {
         let sources = volume.projected.iter().flat_map(|projected| &projected.sources);
-        let tokens = sources.enumerate().filter(|(_, it)| it.service_account_token.is_some());
+        let tokens =
+            sources.enumerate().filter(|(_, source)| source.service_account_token.is_some());
         for (source, _) in tokens {
             let path =
-                format!("spec.volumes[{place}].projected.sources[{source}].serviceAccountToken");
-            let why = "must not be specified when serviceAccountName is not set";
-            errors.push(FieldError::forbidden(path, why));
+                format!("spec.volumes[{index}].projected.sources[{source}].serviceAccountToken");
+            let detail = "must not be specified when serviceAccountName is not set";
+            errors.push(FieldError::forbidden(path, detail));
         }
     }
 }
@@ -141,55 +146,55 @@ pub(crate) fn check_spec(spec: &PodSpec, path: &str, errors: &mut Vec<FieldError
     check_containers(spec, path, errors);
     check_volumes(spec, path, errors);
     check_host_ports(spec, path, errors);
-    check_shared_ports(spec, path, errors);
-    check_host(spec, path, errors);
-    check_system(spec, path, errors);
+    check_host_port_conflicts(spec, path, errors);
+    check_host_settings(spec, path, errors);
+    check_os(spec, path, errors);
     if !spec.overhead.is_empty() {
         check_overhead(&spec.overhead, &format!("{path}.overhead"), errors);
     }
-    let lasts = 1..=i64::from(i32::MAX);
-    if spec.active_deadline_seconds.is_some_and(|seconds| !lasts.contains(&seconds)) {
+    let valid_range = 1..=i64::from(i32::MAX);
+    if spec.active_deadline_seconds.is_some_and(|seconds| !valid_range.contains(&seconds)) {
         let value = spec.active_deadline_seconds.unwrap_or(0).to_string();
-        let why = "must be between 1 and 2147483647, inclusive";
-        errors.push(FieldError::invalid(format!("{path}.activeDeadlineSeconds"), value, why));
+        let detail = "must be between 1 and 2147483647, inclusive";
+        errors.push(FieldError::invalid(format!("{path}.activeDeadlineSeconds"), value, detail));
     }
     if !spec.node_name.is_empty() && !is_dns1123_subdomain(&spec.node_name) {
         let path = format!("{path}.nodeName");
-        no_subdomain(path, &spec.node_name, errors);
+        check_dns_subdomain(path, &spec.node_name, errors);
     }
     if !spec.node_selector.is_empty() {
         check_labels(&spec.node_selector, &format!("{path}.nodeSelector"), errors);
     }
-    for (place, toleration) in spec.tolerations.iter().enumerate() {
-        check_toleration(toleration, (path, place), errors);
+    for (index, toleration) in spec.tolerations.iter().enumerate() {
+        check_toleration(toleration, (path, index), errors);
     }
     pod_level_fields::check(spec, path, errors);
-    check_spreading(spec, path, errors);
+    check_topology_spread(spec, path, errors);
     check_affinity(spec, path, errors);
-    check_security(spec, path, errors);
+    check_security_contexts(spec, path, errors);
 }
 
 fn check_containers(spec: &PodSpec, path: &str, errors: &mut Vec<FieldError>) {
     for (list, containers) in
         [("initContainers", &spec.init_containers), ("containers", &spec.containers)]
     {
-        for (place, container) in containers.iter().enumerate() {
-            let at = || format!("{path}.{list}[{place}]");
-            let earlier = containers[..place].iter();
+        for (index, container) in containers.iter().enumerate() {
+            let at = || format!("{path}.{list}[{index}]");
+            let earlier = containers[..index].iter();
             let others = if list == "initContainers" { spec.containers.iter() } else { [].iter() };
-            let mut known = earlier.chain(others);
-            if !container.name.is_empty() && known.any(|other| other.name == container.name) {
+            let mut siblings = earlier.chain(others);
+            if !container.name.is_empty() && siblings.any(|other| other.name == container.name) {
                 errors.push(FieldError::duplicate(format!("{}.name", at()), &container.name));
             }
             check_container(container, &at, errors);
-            let left = spec.rest.get(list).and_then(|all| all.get(place));
-            check_environment(container, left, &at, errors);
+            let raw = spec.rest.get(list).and_then(|items| items.get(index));
+            check_environment(container, raw, &at, errors);
             let os = spec.rest.at("/os/name").and_then(Value::as_str).unwrap_or("");
             let grace = spec.termination_grace_period_seconds;
-            check_hooks(container, (grace, os), left, &at, errors);
-            container_fields::check_rest((container, spec), left, &at, errors);
+            check_hooks(container, (grace, os), raw, &at, errors);
+            container_fields::check_raw_fields((container, spec), raw, &at, errors);
             if list == "initContainers" {
-                check_init(container, &at, errors);
+                check_init_container(container, &at, errors);
             }
             if list == "containers" || container.restart_policy == Some(RestartPolicy::Always) {
                 check_probes(container, &at, errors);
@@ -203,22 +208,22 @@ fn check_container(container: &Container, at: &dyn Fn() -> String, errors: &mut 
     if name.is_empty() {
         errors.push(FieldError::required(format!("{}.name", at()), ""));
     } else if !is_dns1123_label(name) {
-        no_label(format!("{}.name", at()), name, errors);
+        check_dns_label(format!("{}.name", at()), name, errors);
     }
     if image.is_empty() {
         errors.push(FieldError::required(format!("{}.image", at()), ""));
     }
     let policy = &container.image_pull_policy;
     if !["", "Always", "IfNotPresent", "Never"].contains(&policy.as_str()) {
-        let known = ["Always", "IfNotPresent", "Never"];
+        let allowed = ["Always", "IfNotPresent", "Never"];
         let path = format!("{}.imagePullPolicy", at());
-        errors.push(FieldError::not_supported(path, policy, &known));
+        errors.push(FieldError::not_supported(path, policy, &allowed));
     }
-    for (place, port) in container.ports.iter().enumerate() {
-        let path = || format!("{}.ports[{place}]", at());
+    for (index, port) in container.ports.iter().enumerate() {
+        let path = || format!("{}.ports[{index}]", at());
         check_port(port, &path, errors);
         let same = |other: &ContainerPort| other.name == port.name;
-        if is_port_name(&port.name) && container.ports[..place].iter().any(same) {
+        if is_port_name(&port.name) && container.ports[..index].iter().any(same) {
             errors.push(FieldError::duplicate(format!("{}.name", path()), &port.name));
         }
     }
@@ -249,10 +254,11 @@ fn check_port(port: &ContainerPort, at: &dyn Fn() -> String, errors: &mut Vec<Fi
         errors.push(FieldError::invalid(path, value, PORT_RANGE));
     }
     if !port.name.is_empty() && !is_port_name(&port.name) {
-        let faults = port_name_faults(&port.name);
-        let error =
-            |why: &String| FieldError::invalid_text(format!("{}.name", at()), &port.name, why);
-        errors.extend(faults.iter().map(error));
+        let details = port_name_errors(&port.name);
+        let error = |detail: &String| {
+            FieldError::invalid_text(format!("{}.name", at()), &port.name, detail)
+        };
+        errors.extend(details.iter().map(error));
     }
     if !port.protocol.is_empty() && !PROTOCOLS.contains(&port.protocol.as_str()) {
         let path = format!("{}.protocol", at());
@@ -262,7 +268,7 @@ fn check_port(port: &ContainerPort, at: &dyn Fn() -> String, errors: &mut Vec<Fi
 
 fn check_probe(probe: &Probe, field: &str, at: &dyn Fn() -> String, errors: &mut Vec<FieldError>) {
     check_handlers(probe, &|| format!("{}.{field}", at()), errors);
-    probe_targets::check_asked(probe, &|| format!("{}.{field}", at()), errors);
+    probe_targets::check_probe_handler(probe, &|| format!("{}.{field}", at()), errors);
     for (name, value) in [
         ("initialDelaySeconds", probe.initial_delay_seconds),
         ("timeoutSeconds", probe.timeout_seconds),
@@ -271,7 +277,7 @@ fn check_probe(probe: &Probe, field: &str, at: &dyn Fn() -> String, errors: &mut
         ("failureThreshold", probe.failure_threshold),
     ] {
         if value < 0 {
-            not_negative(value, format!("{}.{field}.{name}", at()), errors);
+            check_non_negative(value, format!("{}.{field}.{name}", at()), errors);
         }
     }
     // 0 means unset; the default is 1.
@@ -284,52 +290,52 @@ fn check_probe(probe: &Probe, field: &str, at: &dyn Fn() -> String, errors: &mut
 
 pub(super) fn check_toleration(
     toleration: &Toleration,
-    (path, place): (&str, usize),
+    (path, index): (&str, usize),
     errors: &mut Vec<FieldError>,
 ) {
-    let at = |field: &str| format!("{path}.tolerations[{place}].{field}");
+    let at = |field: &str| format!("{path}.tolerations[{index}].{field}");
     let Toleration { key, operator, value, effect, toleration_seconds } = toleration;
     if !key.is_empty() && !is_qualified_name(key) {
-        check_key(key, &at("key"), errors);
+        check_label_key(key, &at("key"), errors);
     }
     if key.is_empty() && operator != "Exists" {
-        let why = "operator must be Exists when `key` is empty, which means \"match all values and all keys\"";
-        errors.push(FieldError::invalid_text(at("operator"), operator, why));
+        let detail = "operator must be Exists when `key` is empty, which means \"match all values and all keys\"";
+        errors.push(FieldError::invalid_text(at("operator"), operator, detail));
     }
     if toleration_seconds.is_some() && *effect != Some(TaintEffect::NoExecute) {
-        let shown = effect.map_or("", TaintEffect::name);
-        let why = "effect must be 'NoExecute' when `tolerationSeconds` is set";
-        errors.push(FieldError::invalid_text(at("effect"), shown, why));
+        let name = effect.map_or("", TaintEffect::name);
+        let detail = "effect must be 'NoExecute' when `tolerationSeconds` is set";
+        errors.push(FieldError::invalid_text(at("effect"), name, detail));
     }
     match operator.as_str() {
         "" | "Equal" if is_label_value(value) => {}
-        "" | "Equal" => check_value(value, &at("operator"), errors),
+        "" | "Equal" => check_label_value(value, &at("operator"), errors),
         "Exists" if value.is_empty() => {}
         "Exists" => {
-            let why = "value must be empty when `operator` is 'Exists'";
-            errors.push(FieldError::invalid_text(at("operator"), value, why));
+            let detail = "value must be empty when `operator` is 'Exists'";
+            errors.push(FieldError::invalid_text(at("operator"), value, detail));
         }
         other => {
-            let known = ["Equal", "Exists"];
-            errors.push(FieldError::not_supported(at("operator"), other, &known));
+            let allowed = ["Equal", "Exists"];
+            errors.push(FieldError::not_supported(at("operator"), other, &allowed));
         }
     }
 }
 
-/// Checks a node's taints: each key and effect once.
+/// Validates a node's taints, which must be unique by key and effect.
 ///
 /// Source: kubernetes/kubernetes:pkg/apis/core/validation/validation.go `validateNodeTaints`.
 pub(crate) fn check_taints(taints: &[Taint], errors: &mut Vec<FieldError>) {
-    for (place, taint) in taints.iter().enumerate() {
-        let path = || format!("metadata.taints[{place}]");
+    for (index, taint) in taints.iter().enumerate() {
+        let path = || format!("metadata.taints[{index}]");
         if !is_qualified_name(&taint.key) {
-            check_key(&taint.key, &format!("{}.key", path()), errors);
+            check_label_key(&taint.key, &format!("{}.key", path()), errors);
         }
         if !is_label_value(&taint.value) {
-            check_value(&taint.value, &format!("{}.value", path()), errors);
+            check_label_value(&taint.value, &format!("{}.value", path()), errors);
         }
         let same = |other: &Taint| other.key == taint.key && other.effect == taint.effect;
-        if taints[..place].iter().any(same) {
+        if taints[..index].iter().any(same) {
             let Taint { key, value, effect, .. } = taint;
             let (key, value, effect) = (key.as_str(), value.as_str(), effect.name());
             let value = format!(
@@ -349,16 +355,16 @@ mod tests {
         serde_json::from_value(json!({"spec": spec})).expect("a pod")
     }
 
-    fn said(spec: Value) -> Vec<String> {
+    fn errors_for(spec: Value) -> Vec<String> {
         let mut errors = Vec::new();
         check(&pod(spec), &mut errors);
         errors.iter().map(ToString::to_string).collect()
     }
 
     #[test]
-    fn every_error_of_a_pod_is_told_at_once() {
-        assert_eq!(said(json!({})), ["spec.containers: Required value"]);
-        let errors = said(json!({"containers": [
+    fn reports_all_pod_errors_at_once() {
+        assert_eq!(errors_for(json!({})), ["spec.containers: Required value"]);
+        let errors = errors_for(json!({"containers": [
             {"name": "c", "image": " nginx ", "ports": [{"containerPort": 70000}]},
             {"name": "c", "resources": {"requests": {"cpu": "2"}, "limits": {"cpu": "1"}}},
         ]}));
@@ -375,9 +381,9 @@ mod tests {
     }
 
     #[test]
-    fn tolerations_must_make_sense() {
+    fn rejects_invalid_tolerations() {
         let containers = json!([{"name": "c", "image": "x"}]);
-        let errors = said(json!({"containers": containers, "tolerations": [
+        let errors = errors_for(json!({"containers": containers, "tolerations": [
             {"operator": "Equal"}, {"key": "k", "operator": "Exists", "value": "v"},
             {"key": "k", "tolerationSeconds": 5, "effect": "NoSchedule"},
         ]}));

@@ -6,30 +6,31 @@
 
 use serde_json::Value;
 
-use crate::api::Stored;
+use crate::api::Unstructured;
 
 use super::certificate_signing_request::check_signer;
-use super::object_meta::no_subdomain;
-use super::{FieldError, text};
+use super::object_meta::check_dns_subdomain;
+use super::{FieldError, str_field};
 
-/// How long the certificate of a pod may be asked for \[s\]: from an hour to 91 days.
-const LIFETIMES: std::ops::RangeInclusive<i64> = 3600..=7_862_400;
+/// The allowed lifetime of a pod certificate: from one hour to 91 days.
+const LIFETIME_SECONDS: std::ops::RangeInclusive<i64> = 3600..=7_862_400;
 
-/// Checks that a request says who signs, for which pod, and for how long.
-pub(super) fn check_pod_request(own: &Stored, errors: &mut Vec<FieldError>) {
-    let spec = own.at("/spec").unwrap_or(&Value::Null);
-    check_signer(text(spec, "signerName"), "spec.signerName", errors);
+/// Validates the signer, the pod identity and the lifetime of a PodCertificateRequest.
+pub(super) fn check_pod_certificate_request(request: &Unstructured, errors: &mut Vec<FieldError>) {
+    let spec = request.at("/spec").unwrap_or(&Value::Null);
+    check_signer(str_field(spec, "signerName"), "spec.signerName", errors);
     for field in ["podName", "serviceAccountName", "nodeName"] {
-        no_subdomain(format!("spec.{field}"), text(spec, field), errors);
+        check_dns_subdomain(format!("spec.{field}"), str_field(spec, field), errors);
     }
     for field in ["podUID", "serviceAccountUID", "nodeUID", "stubPKCS10Request"] {
-        if text(spec, field).is_empty() {
+        if str_field(spec, field).is_empty() {
             errors.push(FieldError::required(format!("spec.{field}"), ""));
         }
     }
     let lifetime = spec.get("maxExpirationSeconds").and_then(Value::as_i64);
-    if let Some(seconds) = lifetime.filter(|own| !LIFETIMES.contains(own)) {
-        let why = format!("must be between {} and {}", LIFETIMES.start(), LIFETIMES.end());
-        errors.push(FieldError::invalid("spec.maxExpirationSeconds", seconds.to_string(), &why));
+    if let Some(seconds) = lifetime.filter(|seconds| !LIFETIME_SECONDS.contains(seconds)) {
+        let detail =
+            format!("must be between {} and {}", LIFETIME_SECONDS.start(), LIFETIME_SECONDS.end());
+        errors.push(FieldError::invalid("spec.maxExpirationSeconds", seconds.to_string(), &detail));
     }
 }

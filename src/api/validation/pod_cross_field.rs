@@ -8,28 +8,28 @@ use crate::api::pod::{Probe, RestartPolicy};
 use crate::api::{Container, PodSpec};
 
 use super::FieldError;
-use super::object_meta::no_label;
-use super::pod_volumes::{check_below, check_volume};
+use super::object_meta::check_dns_label;
+use super::pod_volumes::{check_descending_path, check_volume};
 
-/// Checks volumes, and that every mount has one.
+/// Validates the volumes, and that every mount refers to one.
 pub(super) fn check_volumes(spec: &PodSpec, path: &str, errors: &mut Vec<FieldError>) {
-    for (place, volume) in spec.volumes.iter().enumerate() {
-        let at = || format!("{path}.volumes[{place}].name");
+    for (index, volume) in spec.volumes.iter().enumerate() {
+        let at = || format!("{path}.volumes[{index}].name");
         if volume.name.is_empty() {
             errors.push(FieldError::required(at(), ""));
         } else if !is_dns1123_label(&volume.name) {
-            no_label(at(), &volume.name, errors);
-        } else if spec.volumes[..place].iter().any(|other| other.name == volume.name) {
+            check_dns_label(at(), &volume.name, errors);
+        } else if spec.volumes[..index].iter().any(|other| other.name == volume.name) {
             errors.push(FieldError::duplicate(at(), &volume.name));
         }
-        let left = spec.rest.get("volumes").and_then(|all| all.get(place));
-        check_volume(volume, left, &|| format!("{path}.volumes[{place}]"), errors);
+        let raw = spec.rest.get("volumes").and_then(|volumes| volumes.get(index));
+        check_volume(volume, raw, &|| format!("{path}.volumes[{index}]"), errors);
     }
     for (list, containers) in
         [("initContainers", &spec.init_containers), ("containers", &spec.containers)]
     {
-        for (place, container) in containers.iter().enumerate() {
-            let at = || format!("{path}.{list}[{place}].volumeMounts");
+        for (index, container) in containers.iter().enumerate() {
+            let at = || format!("{path}.{list}[{index}].volumeMounts");
             check_mounts(spec, container, &at, errors);
         }
     }
@@ -41,47 +41,47 @@ fn check_mounts(
     at: &dyn Fn() -> String,
     errors: &mut Vec<FieldError>,
 ) {
-    for (place, mount) in container.volume_mounts.iter().enumerate() {
-        let path = |field: &str| format!("{}[{place}].{field}", at());
+    for (index, mount) in container.volume_mounts.iter().enumerate() {
+        let path = |field: &str| format!("{}[{index}].{field}", at());
         if mount.name.is_empty() {
             errors.push(FieldError::required(path("name"), ""));
         } else if !spec.volumes.iter().any(|volume| volume.name == mount.name) {
             errors.push(FieldError::not_found(path("name"), &mount.name));
         }
-        let others = &container.volume_mounts[..place];
+        let others = &container.volume_mounts[..index];
         if mount.mount_path.is_empty() {
             errors.push(FieldError::required(path("mountPath"), ""));
         } else if others.iter().any(|other| other.mount_path == mount.mount_path) {
-            let why = "must be unique";
-            errors.push(FieldError::invalid_text(path("mountPath"), &mount.mount_path, why));
+            let detail = "must be unique";
+            errors.push(FieldError::invalid_text(path("mountPath"), &mount.mount_path, detail));
         }
         if !mount.sub_path.is_empty() {
-            // Upstream leaves the place of the mount out.
-            check_below(&mount.sub_path, &|| format!("{}.subPath", at()), errors);
+            // Upstream omits the mount's index from the path.
+            check_descending_path(&mount.sub_path, &|| format!("{}.subPath", at()), errors);
         }
     }
 }
 
-/// On the network of the machine a port of the container is a port of the machine.
+/// With `hostNetwork`, a host port must equal its container port.
 ///
-/// Simplified: upstream fills in host ports that are not written before it looks.
+/// Simplified: upstream defaults unset host ports before validation.
 pub(super) fn check_host_ports(spec: &PodSpec, path: &str, errors: &mut Vec<FieldError>) {
     if !spec.host_network {
         return;
     }
-    for (container, place) in spec.containers.iter().zip(0..) {
+    for (container, index) in spec.containers.iter().zip(0..) {
         for (port, number) in container.ports.iter().zip(0..) {
             if port.host_port != 0 && port.host_port != port.container_port {
-                let path = format!("{path}.containers[{place}].ports[{number}].hostPort");
-                let why = "must match `containerPort` when `hostNetwork` is true";
-                errors.push(FieldError::invalid(path, port.host_port.to_string(), why));
+                let path = format!("{path}.containers[{index}].ports[{number}].hostPort");
+                let detail = "must match `containerPort` when `hostNetwork` is true";
+                errors.push(FieldError::invalid(path, port.host_port.to_string(), detail));
             }
         }
     }
 }
 
-/// Who ends before the others begin is not asked how it is.
-pub(super) fn check_init(
+/// Init containers other than sidecars cannot have probes or lifecycle hooks.
+pub(super) fn check_init_container(
     container: &Container,
     at: &dyn Fn() -> String,
     errors: &mut Vec<FieldError>,
@@ -89,44 +89,43 @@ pub(super) fn check_init(
     if container.restart_policy == Some(RestartPolicy::Always) {
         return;
     }
-    for (field, there) in [
+    for (field, is_set) in [
         ("lifecycle", container.lifecycle.is_some()),
         ("livenessProbe", container.liveness_probe.is_some()),
         ("readinessProbe", container.readiness_probe.is_some()),
         ("startupProbe", container.startup_probe.is_some()),
     ] {
-        if there {
-            let why = "may not be set for init containers without restartPolicy=Always";
-            errors.push(FieldError::forbidden(format!("{}.{field}", at()), why));
+        if is_set {
+            let detail = "may not be set for init containers without restartPolicy=Always";
+            errors.push(FieldError::forbidden(format!("{}.{field}", at()), detail));
         }
     }
 }
 
-/// Of several ways to do something exactly one is chosen.
-pub(super) fn check_one_way(
-    ways: &[(&str, bool)],
+pub(super) fn check_exactly_one_handler(
+    handlers: &[(&str, bool)],
     at: &dyn Fn() -> String,
     errors: &mut Vec<FieldError>,
 ) {
-    let mut there = ways.iter().filter(|(_, there)| *there);
-    if there.next().is_none() {
+    let mut present = handlers.iter().filter(|(_, is_set)| *is_set);
+    if present.next().is_none() {
         errors.push(FieldError::required(at(), "must specify a handler type"));
     }
-    for (way, _) in there {
-        let why = "may not specify more than 1 handler type";
-        errors.push(FieldError::forbidden(format!("{}.{way}", at()), why));
+    for (handler, _) in present {
+        let detail = "may not specify more than 1 handler type";
+        errors.push(FieldError::forbidden(format!("{}.{handler}", at()), detail));
     }
 }
 
-/// A probe asks in exactly one way.
+/// A probe must have exactly one handler.
 pub(super) fn check_handlers(probe: &Probe, at: &dyn Fn() -> String, errors: &mut Vec<FieldError>) {
-    let ways = [
+    let handlers = [
         ("exec", probe.exec.is_some()),
         ("httpGet", probe.http_get.is_some()),
         ("tcpSocket", probe.tcp_socket.is_some()),
         ("grpc", probe.grpc.is_some()),
     ];
-    check_one_way(&ways, at, errors);
+    check_exactly_one_handler(&handlers, at, errors);
 }
 
 #[cfg(test)]
@@ -135,7 +134,7 @@ mod tests {
     use serde_json::json;
 
     #[test]
-    fn the_parts_of_a_pod_must_fit() {
+    fn rejects_inconsistent_ports_probes_mounts_and_volumes() {
         let pod = json!({"metadata": {"name": "p", "namespace": "default"}, "spec": {
             "hostNetwork": true,
             "initContainers": [{"name": "i", "image": "x", "readinessProbe": {"exec": {}}}],
@@ -150,7 +149,7 @@ mod tests {
         }});
         let mut pod = Object::from_json(Kind::Pod, pod).expect("a pod");
         pod.complete();
-        let errors = crate::api::validation::create(&pod);
+        let errors = crate::api::validation::validate_create(&pod);
         let mut paths: Vec<&str> = errors.iter().map(|error| error.path.as_str()).collect();
         paths.sort_unstable();
         assert_eq!(

@@ -9,34 +9,34 @@ use crate::api::PodSpec;
 use crate::api::name_syntax::{is_dns1123_label, is_dns1123_subdomain};
 use crate::api::priority_class::check_preemption_policy;
 
-use super::object_meta::{no_label, no_subdomain};
+use super::object_meta::{check_dns_label, check_dns_subdomain};
 use super::pod_dns::{check_dns, check_ip};
-use super::{FieldError, items};
+use super::{FieldError, indexed_items};
 
-/// Longest name of a machine, in Linux \[bytes\].
+/// The maximum length of a Linux hostname, in bytes.
 const HOSTNAME_LENGTH_MAX: usize = 64;
 
-/// Checks names, DNS and namespaces of a pod.
-pub(super) fn check_host(spec: &PodSpec, path: &str, errors: &mut Vec<FieldError>) {
+/// Validates a pod's hostnames, DNS settings and host namespaces.
+pub(super) fn check_host_settings(spec: &PodSpec, path: &str, errors: &mut Vec<FieldError>) {
     if spec.rest.is_empty() {
         return;
     }
     let text = |field: &str| spec.rest.get(field).and_then(Value::as_str).unwrap_or("");
-    let is = |field: &str, value: bool| spec.rest.get(field) == Some(&value.into());
+    let flag_is = |field: &str, value: bool| spec.rest.get(field) == Some(&value.into());
     for field in ["hostname", "subdomain"] {
         let name = text(field);
         if !name.is_empty() && !is_dns1123_label(name) {
-            no_label(format!("{path}.{field}"), name, errors);
+            check_dns_label(format!("{path}.{field}"), name, errors);
         }
     }
-    for (place, alias) in items(spec.rest.get("hostAliases")) {
-        let path = |field: &str| format!("{path}.hostAliases[{place}].{field}");
+    for (index, alias) in indexed_items(spec.rest.get("hostAliases")) {
+        let path = |field: &str| format!("{path}.hostAliases[{index}].{field}");
         check_ip(alias["ip"].as_str().unwrap_or(""), path("ip"), errors);
-        for (place, name) in items(alias.get("hostnames")) {
+        for (index, name) in indexed_items(alias.get("hostnames")) {
             let name = name.as_str().unwrap_or("");
             if !is_dns1123_subdomain(name) {
-                let path = path(&format!("hostnames[{place}]"));
-                no_subdomain(path, name, errors);
+                let path = path(&format!("hostnames[{index}]"));
+                check_dns_subdomain(path, name, errors);
             }
         }
     }
@@ -46,44 +46,44 @@ pub(super) fn check_host(spec: &PodSpec, path: &str, errors: &mut Vec<FieldError
         || format!("{path}.preemptionPolicy"),
         errors,
     );
-    if is("hostUsers", false) {
-        // Upstream writes two of them with capitals.
+    if flag_is("hostUsers", false) {
+        // Upstream capitalizes two of these field names.
         let shared = [
             ("hostNetwork", spec.host_network),
-            ("HostPID", is("hostPID", true)),
-            ("HostIPC", is("hostIPC", true)),
+            ("HostPID", flag_is("hostPID", true)),
+            ("HostIPC", flag_is("hostIPC", true)),
         ];
         for (field, _) in shared.iter().filter(|(_, shares)| *shares) {
-            let why = "when `hostUsers` is false";
-            errors.push(FieldError::forbidden(format!("{path}.{field}"), why));
+            let detail = "when `hostUsers` is false";
+            errors.push(FieldError::forbidden(format!("{path}.{field}"), detail));
         }
     }
-    if is("shareProcessNamespace", true) && is("hostPID", true) {
+    if flag_is("shareProcessNamespace", true) && flag_is("hostPID", true) {
         let path = format!("{path}.securityContext.shareProcessNamespace");
-        let why = "ShareProcessNamespace and HostPID cannot both be enabled";
-        errors.push(FieldError::invalid(path, "true", why));
+        let detail = "ShareProcessNamespace and HostPID cannot both be enabled";
+        errors.push(FieldError::invalid(path, "true", detail));
     }
-    check_override(spec, path, errors);
+    check_hostname_override(spec, path, errors);
 }
 
-/// Checks the name that a pod gives itself in place of its own.
+/// Validates `hostnameOverride`.
 ///
 /// Source: kubernetes/kubernetes:pkg/apis/core/validation/validation.go `validatePodHostName`.
-fn check_override(spec: &PodSpec, path: &str, errors: &mut Vec<FieldError>) {
+fn check_hostname_override(spec: &PodSpec, path: &str, errors: &mut Vec<FieldError>) {
     let Some(name) = spec.rest.get("hostnameOverride").and_then(Value::as_str) else { return };
     let path = || format!("{path}.hostnameOverride");
     if spec.rest.get("setHostnameAsFQDN") == Some(&true.into()) {
-        let why = "may not be specified when setHostnameAsFQDN is true";
-        errors.push(FieldError::forbidden(path(), why));
+        let detail = "may not be specified when setHostnameAsFQDN is true";
+        errors.push(FieldError::forbidden(path(), detail));
     }
     if spec.host_network {
-        let why = "may not be specified when hostNetwork is true";
-        errors.push(FieldError::forbidden(path(), why));
+        let detail = "may not be specified when hostNetwork is true";
+        errors.push(FieldError::forbidden(path(), detail));
     }
     if name.len() > HOSTNAME_LENGTH_MAX {
         errors.push(FieldError::too_long(path(), HOSTNAME_LENGTH_MAX));
     }
     if !is_dns1123_subdomain(name) {
-        no_subdomain(path(), name, errors);
+        check_dns_subdomain(path(), name, errors);
     }
 }

@@ -9,10 +9,10 @@ use crate::api::{Container, Object, Pod, PodSpec, Resource as _, ResourceList};
 use super::pod::{MIRROR, check_spec};
 use super::{FieldError, object_meta};
 
-const OTHERS: &str = "only cpu and memory resources are mutable";
-const INIT: &str = "resources for non-sidecar init containers are immutable";
+const ONLY_CPU_AND_MEMORY: &str = "only cpu and memory resources are mutable";
+const INIT_RESOURCES_IMMUTABLE: &str = "resources for non-sidecar init containers are immutable";
 
-/// Everything that is wrong with other resources for a pod.
+/// Validates a pod resize and returns all errors.
 #[must_use]
 pub fn resize(object: &Object, stored: &Object) -> Vec<FieldError> {
     let mut errors = Vec::new();
@@ -31,48 +31,47 @@ fn check(pod: &Pod, stored: &Pod, errors: &mut Vec<FieldError>) {
     check_spec(&pod.spec, "spec", errors);
     let class = pod.spec.qos_class();
     if stored.spec.qos_class() != class {
-        let why = "Pod QOS Class may not change as a result of resizing";
-        errors.push(FieldError::invalid_text("spec", &format!("{class:?}"), why));
+        let detail = "Pod QOS Class may not change as a result of resizing";
+        errors.push(FieldError::invalid_text("spec", &format!("{class:?}"), detail));
     }
-    let whole = [others_of_whole(&stored.spec), others_of_whole(&pod.spec)];
-    if whole[0].is_some() && whole[0] != whole[1] {
-        errors.push(FieldError::forbidden("spec", OTHERS));
+    let pod_level = [immutable_pod_resources(&stored.spec), immutable_pod_resources(&pod.spec)];
+    if pod_level[0].is_some() && pod_level[0] != pod_level[1] {
+        errors.push(FieldError::forbidden("spec", ONLY_CPU_AND_MEMORY));
     }
-    let old: Vec<&Container> = all(&stored.spec).collect();
-    let changed = all(&pod.spec)
-        .enumerate()
-        .filter(|(place, own)| old.get(*place).is_none_or(|old| old.resources != own.resources));
-    for (place, own) in changed {
-        let is_init = place < pod.spec.init_containers.len();
-        if is_init && own.restart_policy != Some(RestartPolicy::Always) {
-            errors.push(FieldError::forbidden("spec", INIT));
-        } else if old.get(place).is_none_or(|old| !differs_in_time_and_memory(old, own)) {
-            errors.push(FieldError::forbidden("spec", OTHERS));
+    let old: Vec<&Container> = all_containers(&stored.spec).collect();
+    let changed = all_containers(&pod.spec).enumerate().filter(|(index, container)| {
+        old.get(*index).is_none_or(|old| old.resources != container.resources)
+    });
+    for (index, container) in changed {
+        let is_init = index < pod.spec.init_containers.len();
+        if is_init && container.restart_policy != Some(RestartPolicy::Always) {
+            errors.push(FieldError::forbidden("spec", INIT_RESOURCES_IMMUTABLE));
+        } else if old.get(index).is_none_or(|old| !differs_only_in_cpu_and_memory(old, container)) {
+            errors.push(FieldError::forbidden("spec", ONLY_CPU_AND_MEMORY));
         }
     }
 }
 
-/// What the pod states as a whole, but for processor time and memory.
-fn others_of_whole(spec: &PodSpec) -> Option<serde_json::Value> {
-    let mut stated = spec.rest.get("resources").cloned()?;
+/// The pod-level resources other than CPU and memory.
+fn immutable_pod_resources(spec: &PodSpec) -> Option<serde_json::Value> {
+    let mut resources = spec.rest.get("resources").cloned()?;
     for list in ["requests", "limits"] {
-        if let Some(amounts) = stated.get_mut(list).and_then(|own| own.as_object_mut()) {
+        if let Some(amounts) = resources.get_mut(list).and_then(|value| value.as_object_mut()) {
             amounts.retain(|name, _| !["cpu", "memory"].contains(&name.as_str()));
         }
     }
-    Some(stated)
+    Some(resources)
 }
 
-fn all(spec: &PodSpec) -> impl Iterator<Item = &Container> {
+fn all_containers(spec: &PodSpec) -> impl Iterator<Item = &Container> {
     spec.init_containers.iter().chain(&*spec.containers)
 }
 
-/// Whether nothing but processor time and memory is different.
-fn differs_in_time_and_memory(one: &Container, other: &Container) -> bool {
+fn differs_only_in_cpu_and_memory(old: &Container, new: &Container) -> bool {
     let rest = |list: &ResourceList| -> ResourceList {
         let others = list.iter().filter(|(name, _)| !["cpu", "memory"].contains(&name.as_str()));
         others.map(|(name, amount)| (name.clone(), *amount)).collect()
     };
-    let (one, other) = (&one.resources, &other.resources);
-    rest(&one.requests) == rest(&other.requests) && rest(&one.limits) == rest(&other.limits)
+    let (old, new) = (&old.resources, &new.resources);
+    rest(&old.requests) == rest(&new.requests) && rest(&old.limits) == rest(&new.limits)
 }

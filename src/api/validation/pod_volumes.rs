@@ -5,34 +5,34 @@
 
 use serde_json::{Value, json};
 
-use crate::api::name_syntax::dns1123_subdomain_faults;
+use crate::api::name_syntax::dns1123_subdomain_errors;
 use crate::api::pod_volumes::{KeyToPath, ProjectedVolumeSource, Volume};
 use crate::api::{Kind, Object, Pod, Quantity};
 use crate::kernel::OrderedSet;
 
 use super::certificate_signing_request::check_signer;
-use super::env::{FILE_FIELDS, check_field, check_resource};
-use super::field_rules_by_kind::check_only_marks;
-use super::persistent_storage::check_claimed;
-use super::selector::check_written_selector;
-use super::vendor_volume_sources::check_other;
-use super::{FieldError, items, text};
+use super::env::{FILE_FIELDS, check_field_ref, check_resource_ref};
+use super::field_rules_by_kind::check_template_object_meta;
+use super::persistent_storage::check_claim_spec;
+use super::selector::check_json_selector;
+use super::vendor_volume_sources::check_vendor_source;
+use super::{FieldError, indexed_items, str_field};
 
-const TWO: &str = "may not specify more than 1 volume type";
-const MODE: &str = "must be a number between 0 and 0777 (octal), both inclusive";
-/// Shortest life of a token \[s\].
+const MULTIPLE_VOLUME_TYPES: &str = "may not specify more than 1 volume type";
+const INVALID_FILE_MODE: &str = "must be a number between 0 and 0777 (octal), both inclusive";
+/// The minimum lifetime of a token, in seconds.
 const TOKEN_SECONDS_MIN: i64 = 600;
-/// Shortest life of a certificate \[s\].
+/// The minimum lifetime of a certificate, in seconds.
 const CERTIFICATE_SECONDS_MIN: i64 = 3_600;
 const KEY_TYPES: [&str; 6] =
     ["RSA3072", "RSA4096", "ECDSAP256", "ECDSAP384", "ECDSAP521", "ED25519"];
-/// Longest life of a token \[s\].
+/// The maximum lifetime of a token, in seconds.
 const TOKEN_SECONDS_MAX: i64 = 1 << 32;
 
-/// Checks a volume; `left` is what its type has no place for.
+/// Validates a volume. `untyped` holds the fields that `Volume` does not model.
 pub(super) fn check_volume(
     volume: &Volume,
-    left: Option<&Value>,
+    untyped: Option<&Value>,
     at: &dyn Fn() -> String,
     errors: &mut Vec<FieldError>,
 ) {
@@ -44,83 +44,93 @@ pub(super) fn check_volume(
         ("projected", volume.projected.is_some()),
         ("ephemeral", !volume.ephemeral.is_none()),
     ];
-    let others = left.and_then(Value::as_object).into_iter().flatten();
-    let others = others.filter(|(name, _)| typed.iter().all(|(own, _)| own != name));
-    let mine = typed.iter().filter(|(_, there)| *there).map(|(name, _)| *name);
-    let all = mine.chain(others.clone().map(|(name, _)| name.as_str()));
-    errors.extend(all.skip(1).map(|name| FieldError::forbidden(format!("{}.{name}", at()), TWO)));
-    check_typed(volume, at, errors);
+    let others = untyped.and_then(Value::as_object).into_iter().flatten();
+    let others = others.filter(|(name, _)| typed.iter().all(|(field, _)| field != name));
+    let typed_names = typed.iter().filter(|(_, is_set)| *is_set).map(|(name, _)| *name);
+    let names = typed_names.chain(others.clone().map(|(name, _)| name.as_str()));
+    errors.extend(
+        names
+            .skip(1)
+            .map(|name| FieldError::forbidden(format!("{}.{name}", at()), MULTIPLE_VOLUME_TYPES)),
+    );
+    check_typed_sources(volume, at, errors);
     for (name, source) in others {
-        check_other(name, source, &format!("{}.{name}", at()), errors);
+        check_vendor_source(name, source, &format!("{}.{name}", at()), errors);
     }
     if let Some(projected) = &volume.projected {
-        let left = left.and_then(|own| own.pointer("/projected/sources"));
-        check_projected(projected, left, &|| format!("{}.projected", at()), errors);
+        let untyped = untyped.and_then(|value| value.pointer("/projected/sources"));
+        check_projected(projected, untyped, &|| format!("{}.projected", at()), errors);
     }
 }
 
-fn check_typed(volume: &Volume, at: &dyn Fn() -> String, errors: &mut Vec<FieldError>) {
+fn check_typed_sources(volume: &Volume, at: &dyn Fn() -> String, errors: &mut Vec<FieldError>) {
     let path = |field: &str| format!("{}.{field}", at());
-    if volume.empty_dir.as_ref().is_some_and(|own| own.size_limit.is_some_and(|it| it.nano < 0)) {
-        let why = "SizeLimit field must be a valid resource quantity";
-        errors.push(FieldError::forbidden(path("emptyDir.sizeLimit"), why));
+    if volume
+        .empty_dir
+        .as_ref()
+        .is_some_and(|dir| dir.size_limit.is_some_and(|limit| limit.nano < 0))
+    {
+        let detail = "SizeLimit field must be a valid resource quantity";
+        errors.push(FieldError::forbidden(path("emptyDir.sizeLimit"), detail));
     }
-    if let Some(own) = &volume.secret {
-        check_named(&own.secret_name, &|| path("secret.secretName"), errors);
-        check_items((&own.items, own.default_mode), &|| path("secret"), errors);
+    if let Some(source) = &volume.secret {
+        check_required(&source.secret_name, &|| path("secret.secretName"), errors);
+        check_items((&source.items, source.default_mode), &|| path("secret"), errors);
     }
-    if let Some(own) = &volume.config_map {
-        check_named(&own.name, &|| path("configMap.name"), errors);
-        check_items((&own.items, own.default_mode), &|| path("configMap"), errors);
+    if let Some(source) = &volume.config_map {
+        check_required(&source.name, &|| path("configMap.name"), errors);
+        check_items((&source.items, source.default_mode), &|| path("configMap"), errors);
     }
-    if let Some(own) = &volume.persistent_volume_claim {
-        check_named(&own.claim_name, &|| path("persistentVolumeClaim.claimName"), errors);
+    if let Some(source) = &volume.persistent_volume_claim {
+        check_required(&source.claim_name, &|| path("persistentVolumeClaim.claimName"), errors);
     }
-    if let Some(own) = volume.ephemeral.get() {
+    if let Some(source) = volume.ephemeral.get() {
         let path = path("ephemeral.volumeClaimTemplate");
-        check_template(&own.volume_claim_template, &path, errors);
+        check_claim_template(&source.volume_claim_template, &path, errors);
     }
 }
 
-/// Checks a volume that several sources fill; `left` is what their type has no place for.
+/// Validates a projected volume. `untyped` holds the source fields that the Rust type does not model.
 ///
 /// Source: the same file, `validateProjectionSources`.
 fn check_projected(
     projected: &ProjectedVolumeSource,
-    left: Option<&Value>,
+    untyped: Option<&Value>,
     at: &dyn Fn() -> String,
     errors: &mut Vec<FieldError>,
 ) {
     check_items((&[], projected.default_mode), at, errors);
-    let mut taken = OrderedSet::new();
-    for (place, source) in projected.sources.iter().enumerate() {
-        let path = |field: &str| format!("{}.sources[{place}].{field}", at());
-        let other = |field: &str| left?.get(place)?.get(field).filter(|own| !own.is_null());
+    let mut used_paths = OrderedSet::new();
+    for (index, source) in projected.sources.iter().enumerate() {
+        let path = |field: &str| format!("{}.sources[{index}].{field}", at());
+        let other = |field: &str| untyped?.get(index)?.get(field).filter(|value| !value.is_null());
         let mut files = Vec::new();
         let mut count = 0;
-        for (field, own) in [("secret", &source.secret), ("configMap", &source.config_map)] {
-            let Some(own) = own else { continue };
+        for (field, projection) in [("secret", &source.secret), ("configMap", &source.config_map)] {
+            let Some(projection) = projection else { continue };
             count += 1;
-            check_named(&own.name, &|| path(&format!("{field}.name")), errors);
-            check_items((&own.items, None), &|| path(field), errors);
-            files.extend(own.items.iter().map(|item| (item.path.as_str(), own.name.as_str())));
+            check_required(&projection.name, &|| path(&format!("{field}.name")), errors);
+            check_items((&projection.items, None), &|| path(field), errors);
+            files.extend(
+                projection.items.iter().map(|item| (item.path.as_str(), projection.name.as_str())),
+            );
         }
         if let Some(token) = &source.service_account_token {
             count += 1;
             let seconds = token.expiration_seconds;
-            check_token(seconds, &path("serviceAccountToken"), errors);
-            check_local(&token.path, &|| format!("{}.path", at()), errors);
+            check_token_expiration(seconds, &path("serviceAccountToken"), errors);
+            check_local_path(&token.path, &|| format!("{}.path", at()), errors);
         }
         if let Some(fields) = other("downwardAPI") {
             count += 1;
-            check_fields(Some(fields), &|| path("downwardAPI"), errors);
-            let names = items(fields.get("items")).map(|(_, item)| text(item, "path"));
+            check_downward_api(Some(fields), &|| path("downwardAPI"), errors);
+            let names = indexed_items(fields.get("items")).map(|(_, item)| str_field(item, "path"));
             files.extend(names.map(|name| (name, name)));
         }
         if let Some(bundle) = other("clusterTrustBundle") {
             count += 1;
-            check_bundle(bundle, &path("clusterTrustBundle"), errors);
-            files.push((text(bundle, "path"), text(bundle, "path")));
+            check_trust_bundle(bundle, &path("clusterTrustBundle"), errors);
+            files.push((str_field(bundle, "path"), str_field(bundle, "path")));
         }
         if let Some(certificate) = other("podCertificate") {
             count += 1;
@@ -128,19 +138,19 @@ fn check_projected(
             files.extend(names.map(|name| (name, name)));
         }
         if count > 1 {
-            let why = "may not specify more than 1 volume type per source";
-            errors.push(FieldError::forbidden(format!("{}.sources[{place}]", at()), why));
+            let detail = "may not specify more than 1 volume type per source";
+            errors.push(FieldError::forbidden(format!("{}.sources[{index}]", at()), detail));
         }
-        for (file, shown) in files {
-            if !file.is_empty() && !taken.insert(file) {
-                errors.push(FieldError::invalid_text(at(), shown, "conflicting duplicate paths"));
+        for (file, value) in files {
+            if !file.is_empty() && !used_paths.insert(file) {
+                errors.push(FieldError::invalid_text(at(), value, "conflicting duplicate paths"));
             }
         }
     }
 }
 
-fn check_token(seconds: Option<i64>, path: &str, errors: &mut Vec<FieldError>) {
-    let why = match seconds {
+fn check_token_expiration(seconds: Option<i64>, path: &str, errors: &mut Vec<FieldError>) {
+    let detail = match seconds {
         Some(seconds) if seconds < TOKEN_SECONDS_MIN => {
             "may not specify a duration less than 10 minutes"
         }
@@ -149,109 +159,120 @@ fn check_token(seconds: Option<i64>, path: &str, errors: &mut Vec<FieldError>) {
         }
         _ => return,
     };
-    let shown = seconds.unwrap_or(0).to_string();
-    errors.push(FieldError::invalid(format!("{path}.expirationSeconds"), shown, why));
+    let value = seconds.unwrap_or(0).to_string();
+    errors.push(FieldError::invalid(format!("{path}.expirationSeconds"), value, detail));
 }
 
-/// Checks a certificate that the kubelet asks for; returns the files that it becomes.
+/// Validates a `podCertificate` projection and returns its file paths.
 fn check_certificate<'a>(
     certificate: &'a Value,
     path: &str,
     errors: &mut Vec<FieldError>,
 ) -> impl Iterator<Item = &'a str> + use<'a> {
     let at = |field: &str| format!("{path}.{field}");
-    check_signer(text(certificate, "signerName"), &at("signerName"), errors);
-    let (kind, known) = (text(certificate, "keyType"), KEY_TYPES);
-    if !known.contains(&kind) {
-        errors.push(FieldError::not_supported(at("keyType"), kind, &known));
+    check_signer(str_field(certificate, "signerName"), &at("signerName"), errors);
+    let (kind, supported) = (str_field(certificate, "keyType"), KEY_TYPES);
+    if !supported.contains(&kind) {
+        errors.push(FieldError::not_supported(at("keyType"), kind, &supported));
     }
     let seconds = certificate.get("maxExpirationSeconds").and_then(Value::as_i64);
-    if let Some(seconds) = seconds.filter(|own| *own < CERTIFICATE_SECONDS_MIN) {
-        let why = "if provided, maxExpirationSeconds must be >= 3600";
-        errors.push(FieldError::invalid(at("maxExpirationSeconds"), seconds.to_string(), why));
+    if let Some(seconds) = seconds.filter(|seconds| *seconds < CERTIFICATE_SECONDS_MIN) {
+        let detail = "if provided, maxExpirationSeconds must be >= 3600";
+        errors.push(FieldError::invalid(at("maxExpirationSeconds"), seconds.to_string(), detail));
     }
     let fields = ["credentialBundlePath", "keyPath", "certificateChainPath"];
-    let files = fields.map(|field| text(certificate, field));
+    let files = fields.map(|field| str_field(certificate, field));
     for (field, file) in fields.iter().zip(files).filter(|(_, file)| !file.is_empty()) {
-        check_local(file, &|| at(field), errors);
+        check_local_path(file, &|| at(field), errors);
     }
     if files.iter().all(|file| file.is_empty()) {
-        let why = "specify at least one of credentialBundlePath, keyPath, and certificateChainPath";
-        errors.push(FieldError::required(path, why));
+        let detail =
+            "specify at least one of credentialBundlePath, keyPath, and certificateChainPath";
+        errors.push(FieldError::required(path, detail));
     }
     files.into_iter()
 }
 
-/// Checks the template of a claim that is made with a pod.
+/// Validates the claim template of an ephemeral volume.
 ///
 /// Source: the same file, `validateEphemeralVolumeSource`, `ValidatePersistentVolumeClaimTemplate`.
-fn check_template(template: &Value, path: &str, errors: &mut Vec<FieldError>) {
+fn check_claim_template(template: &Value, path: &str, errors: &mut Vec<FieldError>) {
     if !template.is_object() {
         errors.push(FieldError::required(path, ""));
         return;
     }
-    check_only_marks(&template["metadata"], &format!("{path}.metadata"), errors);
-    check_claim(template, path, errors);
+    check_template_object_meta(&template["metadata"], &format!("{path}.metadata"), errors);
+    check_claim_template_spec(template, path, errors);
 }
 
-/// What a template of a claim must say. Source: the same file, `ValidatePersistentVolumeClaimSpec`.
-pub(crate) fn check_claim(template: &Value, path: &str, errors: &mut Vec<FieldError>) {
-    let mut own = Vec::new();
+/// Source: the same file, `ValidatePersistentVolumeClaimSpec`.
+pub(crate) fn check_claim_template_spec(
+    template: &Value,
+    path: &str,
+    errors: &mut Vec<FieldError>,
+) {
+    let mut claim_errors = Vec::new();
     let spec = template.get("spec").cloned().unwrap_or_else(|| json!({}));
     match Object::from_json(Kind::PersistentVolumeClaim, json!({"spec": spec})) {
         Ok(claim) => {
-            claim.check(&mut own);
-            check_claimed(&claim, true, &mut own);
+            claim.check(&mut claim_errors);
+            check_claim_spec(&claim, true, &mut claim_errors);
         }
-        Err(why) => own.push(FieldError::invalid("spec", "", &why.to_string())),
+        Err(error) => claim_errors.push(FieldError::invalid("spec", "", &error.to_string())),
     }
     errors.extend(
-        own.into_iter().map(|own| FieldError { path: format!("{path}.{}", own.path), ..own }),
+        claim_errors
+            .into_iter()
+            .map(|error| FieldError { path: format!("{path}.{}", error.path), ..error }),
     );
 }
 
-/// Checks that the field of a pod is named in the only version that pods have.
-pub(super) fn check_version(version: &str, at: &dyn Fn() -> String, errors: &mut Vec<FieldError>) {
+/// Checks that a `fieldRef` uses `v1`, the only pod API version.
+pub(super) fn check_field_ref_version(
+    version: &str,
+    at: &dyn Fn() -> String,
+    errors: &mut Vec<FieldError>,
+) {
     if !["", "v1"].contains(&version) {
-        let why = format!("error converting fieldPath: unsupported pod version: {version}");
-        errors.push(FieldError::invalid(format!("{}.fieldRef.fieldPath", at()), "", &why));
+        let detail = format!("error converting fieldPath: unsupported pod version: {version}");
+        errors.push(FieldError::invalid(format!("{}.fieldRef.fieldPath", at()), "", &detail));
     }
 }
 
-/// Checks the names of the claims that are made with a pod.
+/// Validates the names of the PVCs that are created for ephemeral volumes.
 ///
 /// Source: the same file, `validateVolumeSource` `ValidateVolumes`.
-pub(super) fn check_made_claims(pod: &Pod, errors: &mut Vec<FieldError>) {
+pub(super) fn check_ephemeral_claim_names(pod: &Pod, errors: &mut Vec<FieldError>) {
     let name = &pod.metadata.name;
-    let made = || pod.spec.volumes.iter().filter(|own| own.ephemeral.get().is_some());
-    for (place, volume) in pod.spec.volumes.iter().enumerate() {
-        let own = volume.claim_of(name).unwrap_or_default();
+    let ephemeral = || pod.spec.volumes.iter().filter(|volume| volume.ephemeral.get().is_some());
+    for (index, volume) in pod.spec.volumes.iter().enumerate() {
+        let claim = volume.claim_of(name).unwrap_or_default();
         if volume.ephemeral.get().is_some() && !name.is_empty() {
-            for fault in dns1123_subdomain_faults(&own) {
-                let path = format!("spec.volumes[{place}].name");
-                let why = format!("PVC name {own:?}: {fault}");
-                errors.push(FieldError::invalid_text(path, &volume.name, &why));
+            for problem in dns1123_subdomain_errors(&claim) {
+                let path = format!("spec.volumes[{index}].name");
+                let detail = format!("PVC name {claim:?}: {problem}");
+                errors.push(FieldError::invalid_text(path, &volume.name, &detail));
             }
         }
         if volume.persistent_volume_claim.is_some()
-            && made().any(|other| other.claim_of(name).as_ref() == Some(&own))
+            && ephemeral().any(|other| other.claim_of(name).as_ref() == Some(&claim))
         {
-            let path = format!("spec.volumes[{place}].persistentVolumeClaim.claimName");
-            let why = "must not reference a PVC that gets created for an ephemeral volume";
-            errors.push(FieldError::invalid_text(path, &own, why));
+            let path = format!("spec.volumes[{index}].persistentVolumeClaim.claimName");
+            let detail = "must not reference a PVC that gets created for an ephemeral volume";
+            errors.push(FieldError::invalid_text(path, &claim, detail));
         }
     }
 }
 
-fn check_named(name: &str, at: &dyn Fn() -> String, errors: &mut Vec<FieldError>) {
+fn check_required(name: &str, at: &dyn Fn() -> String, errors: &mut Vec<FieldError>) {
     if name.is_empty() {
         errors.push(FieldError::required(at(), ""));
     }
 }
 
-fn check_mode(mode: Option<i64>, at: &dyn Fn() -> String, errors: &mut Vec<FieldError>) {
+fn check_file_mode(mode: Option<i64>, at: &dyn Fn() -> String, errors: &mut Vec<FieldError>) {
     if let Some(mode) = mode.filter(|mode| !(0..=0o777).contains(mode)) {
-        errors.push(FieldError::invalid(at(), mode.to_string(), MODE));
+        errors.push(FieldError::invalid(at(), mode.to_string(), INVALID_FILE_MODE));
     }
 }
 
@@ -260,39 +281,39 @@ fn check_items(
     at: &dyn Fn() -> String,
     errors: &mut Vec<FieldError>,
 ) {
-    check_mode(mode.map(i64::from), &|| format!("{}.defaultMode", at()), errors);
-    for (place, item) in items.iter().enumerate() {
-        let path = |field: &str| format!("{}.items[{place}].{field}", at());
-        check_named(&item.key, &|| path("key"), errors);
-        check_local(&item.path, &|| path("path"), errors);
-        check_mode(item.mode.map(i64::from), &|| path("mode"), errors);
+    check_file_mode(mode.map(i64::from), &|| format!("{}.defaultMode", at()), errors);
+    for (index, item) in items.iter().enumerate() {
+        let path = |field: &str| format!("{}.items[{index}].{field}", at());
+        check_required(&item.key, &|| path("key"), errors);
+        check_local_path(&item.path, &|| path("path"), errors);
+        check_file_mode(item.mode.map(i64::from), &|| path("mode"), errors);
     }
 }
 
-/// Checks whose certificates become a file: one bundle by its name, or all of a signer.
+/// Validates a `clusterTrustBundle` projection, which selects bundles by name or by signer.
 ///
 /// Source: the same file, `validateProjectionSources`.
-fn check_bundle(bundle: &Value, path: &str, errors: &mut Vec<FieldError>) {
+fn check_trust_bundle(bundle: &Value, path: &str, errors: &mut Vec<FieldError>) {
     let at = |field: &str| format!("{path}.{field}");
-    let given = |field: &str| bundle.get(field).and_then(Value::as_str);
-    match (given("name"), given("signerName")) {
+    let get_str = |field: &str| bundle.get(field).and_then(Value::as_str);
+    match (get_str("name"), get_str("signerName")) {
         (Some(_), Some(_)) => {
-            let why = "only one of name and signerName may be used";
-            errors.push(FieldError::invalid(path, bundle.to_string(), why));
+            let detail = "only one of name and signerName may be used";
+            errors.push(FieldError::invalid(path, bundle.to_string(), detail));
         }
         (Some(name), None) => {
             if name.is_empty() {
                 errors.push(FieldError::required(at("name"), "must be a valid object name"));
             }
-            // Those of a signer are called after him.
-            for fault in dns1123_subdomain_faults(name.rsplit(':').next().unwrap_or(name)) {
-                let why = format!("not a valid clustertrustbundlename: {fault}");
-                errors.push(FieldError::invalid_text(at("name"), name, &why));
+            // The name of a signer's bundle is prefixed with the signer name.
+            for problem in dns1123_subdomain_errors(name.rsplit(':').next().unwrap_or(name)) {
+                let detail = format!("not a valid clustertrustbundlename: {problem}");
+                errors.push(FieldError::invalid_text(at("name"), name, &detail));
             }
             if let Some(selector) = bundle.get("labelSelector") {
-                let why = "labelSelector must be unset if name is specified";
-                let shown = selector.to_string();
-                errors.push(FieldError::invalid(at("labelSelector"), shown, why));
+                let detail = "labelSelector must be unset if name is specified";
+                let value = selector.to_string();
+                errors.push(FieldError::invalid(at("labelSelector"), value, detail));
             }
         }
         (None, Some(signer)) => {
@@ -300,83 +321,96 @@ fn check_bundle(bundle: &Value, path: &str, errors: &mut Vec<FieldError>) {
                 errors.push(FieldError::required(at("signerName"), "must be a valid signer name"));
             }
             check_signer(signer, &at("signerName"), errors);
-            check_written_selector(&bundle["labelSelector"], &at("labelSelector"), errors);
+            check_json_selector(&bundle["labelSelector"], &at("labelSelector"), errors);
         }
         (None, None) => {
-            let why = "either name or signerName must be specified";
-            errors.push(FieldError::required(path, why));
+            let detail = "either name or signerName must be specified";
+            errors.push(FieldError::required(path, detail));
         }
     }
-    check_local(given("path").unwrap_or(""), &|| at("path"), errors);
+    check_local_path(get_str("path").unwrap_or(""), &|| at("path"), errors);
 }
 
-/// Checks a path in a volume: it leads nowhere else.
-pub(super) fn check_local(path: &str, at: &dyn Fn() -> String, errors: &mut Vec<FieldError>) {
+/// Checks that a path stays inside its volume.
+pub(super) fn check_local_path(path: &str, at: &dyn Fn() -> String, errors: &mut Vec<FieldError>) {
     if path.is_empty() {
         return errors.push(FieldError::required(at(), ""));
     }
-    check_below(path, at, errors);
+    check_descending_path(path, at, errors);
     if path.starts_with("..") && !path.starts_with("../") {
         errors.push(FieldError::invalid_text(at(), path, "must not start with '..'"));
     }
 }
 
-/// Checks that a path leads down.
+/// Checks that a path is relative and has no `..` segment.
 ///
 /// Source: the same file, `validateLocalDescendingPath`.
-pub(super) fn check_below(path: &str, at: &dyn Fn() -> String, errors: &mut Vec<FieldError>) {
+pub(super) fn check_descending_path(
+    path: &str,
+    at: &dyn Fn() -> String,
+    errors: &mut Vec<FieldError>,
+) {
     if path.starts_with('/') {
         errors.push(FieldError::invalid_text(at(), path, "must be a relative path"));
     }
-    check_steps(path, at, errors);
+    check_no_backsteps(path, at, errors);
 }
 
-pub(super) fn check_steps(path: &str, at: &dyn Fn() -> String, errors: &mut Vec<FieldError>) {
-    if path.split('/').any(|step| step == "..") {
+pub(super) fn check_no_backsteps(
+    path: &str,
+    at: &dyn Fn() -> String,
+    errors: &mut Vec<FieldError>,
+) {
+    if path.split('/').any(|segment| segment == "..") {
         errors.push(FieldError::invalid_text(at(), path, "must not contain '..'"));
     }
 }
 
-/// Checks fields of the pod that become files. Upstream leaves the place in the list out.
-pub(super) fn check_fields(
+/// Validates downward API items. Upstream omits the list index from the error path.
+pub(super) fn check_downward_api(
     source: Option<&Value>,
     at: &dyn Fn() -> String,
     errors: &mut Vec<FieldError>,
 ) {
     let Some(source) = source else { return };
-    let mode = |own: &Value, field: &str| own.get(field).and_then(Value::as_i64);
-    check_mode(mode(source, "defaultMode"), &|| format!("{}.defaultMode", at()), errors);
-    for (_, item) in items(source.get("items")) {
+    let mode = |value: &Value, field: &str| value.get(field).and_then(Value::as_i64);
+    check_file_mode(mode(source, "defaultMode"), &|| format!("{}.defaultMode", at()), errors);
+    for (_, item) in indexed_items(source.get("items")) {
         let path = |field: &str| format!("{}{field}", at());
         let text = |pointer: &str| item.pointer(pointer).and_then(Value::as_str).unwrap_or("");
-        check_version(text("/fieldRef/apiVersion"), at, errors);
-        check_local(text("/path"), &|| path(".path"), errors);
-        check_mode(mode(item, "mode"), &|| path(".mode"), errors);
+        check_field_ref_version(text("/fieldRef/apiVersion"), at, errors);
+        check_local_path(text("/path"), &|| path(".path"), errors);
+        check_file_mode(mode(item, "mode"), &|| path(".mode"), errors);
         match (item.get("fieldRef"), item.get("resourceFieldRef")) {
             (Some(_), None) => {
-                check_field(text("/fieldRef/fieldPath"), &FILE_FIELDS, &path(".fieldRef"), errors);
-            }
-            (None, Some(_)) => {
-                let place = path(".resourceFieldRef");
-                check_named(
-                    text("/resourceFieldRef/containerName"),
-                    &|| format!("{place}.containerName"),
+                check_field_ref(
+                    text("/fieldRef/fieldPath"),
+                    &FILE_FIELDS,
+                    &path(".fieldRef"),
                     errors,
                 );
-                let divisor = item.pointer("/resourceFieldRef/divisor").and_then(|it| {
-                    let text = it.as_str().map_or_else(|| it.to_string(), str::to_owned);
-                    text.parse().ok().map(|it: Quantity| it.to_string())
+            }
+            (None, Some(_)) => {
+                let ref_path = path(".resourceFieldRef");
+                check_required(
+                    text("/resourceFieldRef/containerName"),
+                    &|| format!("{ref_path}.containerName"),
+                    errors,
+                );
+                let divisor = item.pointer("/resourceFieldRef/divisor").and_then(|value| {
+                    let text = value.as_str().map_or_else(|| value.to_string(), str::to_owned);
+                    text.parse().ok().map(|divisor: Quantity| divisor.to_string())
                 });
                 let resource = text("/resourceFieldRef/resource");
-                check_resource(resource, divisor.as_deref(), &place, errors);
+                check_resource_ref(resource, divisor.as_deref(), &ref_path, errors);
             }
             (None, None) => {
-                let why = "one of fieldRef and resourceFieldRef is required";
-                errors.push(FieldError::required(path(""), why));
+                let detail = "one of fieldRef and resourceFieldRef is required";
+                errors.push(FieldError::required(path(""), detail));
             }
             (Some(_), Some(_)) => {
-                let why = "fieldRef and resourceFieldRef can not be specified simultaneously";
-                errors.push(FieldError::invalid_text(path(""), "resource", why));
+                let detail = "fieldRef and resourceFieldRef can not be specified simultaneously";
+                errors.push(FieldError::invalid_text(path(""), "resource", detail));
             }
         }
     }

@@ -1,9 +1,9 @@
 //! Validation ratcheting: an update may keep an invalid value, so that a stricter rule does not
 //! block changes to older objects.
 //!
-//! Labels, annotations and names are not among it: they must be valid whenever an object changes.
+//! Labels, annotations and names are not ratcheted: they must be valid on every update.
 //!
-//! Simplified: only rules that are checked here are forgiven.
+//! Simplified: only the rules that Prova validates are ratcheted.
 //! Source: kubernetes/kubernetes:pkg/api/pod/util.go `GetValidationOptionsFromPodSpecAndMeta`,
 //! pkg/registry/{apps/daemonset,batch/job,policy/poddisruptionbudget}/strategy.go,
 //! pkg/apis/core/validation/validation.go `ValidationOptionsForPersistentVolume`.
@@ -12,29 +12,32 @@ use crate::api::{Kind, Object};
 
 use super::FieldError;
 
-/// Whether an error is one of a group.
-type Group = fn(&FieldError) -> bool;
+type ErrorPredicate = fn(&FieldError) -> bool;
 
-/// If the stored object has an error of the first group, those of the second are forgiven.
-const PODS: &[(Group, Group)] = &[
-    (is_of_neighbours, |own| is_of_neighbours(own) && is_value(own)),
-    (is_of_nodes, is_of_nodes),
-    (is_of_spreading, is_of_spreading),
-    (is_spread_key, is_spread_key),
-    (is_deletion_cost, is_deletion_cost),
-    (is_odd_page, is_odd_page),
-    (is_host_setting, is_host_setting),
+/// If the stored object has an error that matches the first predicate, errors that match the second are
+/// ignored.
+const POD_RULES: &[(ErrorPredicate, ErrorPredicate)] = &[
+    (is_pod_affinity_selector_error, |error| {
+        is_pod_affinity_selector_error(error) && is_selector_value_error(error)
+    }),
+    (is_node_affinity_value_error, is_node_affinity_value_error),
+    (is_spread_selector_error, is_spread_selector_error),
+    (is_spread_key_error, is_spread_key_error),
+    (is_deletion_cost_error, is_deletion_cost_error),
+    (is_indivisible_huge_pages_error, is_indivisible_huge_pages_error),
+    (is_host_sysctl_error, is_host_sysctl_error),
 ];
 
-/// The same for kinds whose own selector may have had values that no label has.
-const SELECTORS: &[(Group, Group)] = &[(is_own_value, is_own_value)];
+/// The rules for kinds whose selector may already contain invalid label values.
+const SELECTOR_RULES: &[(ErrorPredicate, ErrorPredicate)] =
+    &[(is_object_selector_error, is_object_selector_error)];
 
-/// Drops the errors of a change that the stored object has a right to.
-pub(super) fn forgive(stored: &Object, errors: &mut Vec<FieldError>) {
+/// Removes the update errors that are tolerated because the stored object was already invalid.
+pub(super) fn drop_ratcheted_errors(stored: &Object, errors: &mut Vec<FieldError>) {
     if errors.is_empty() {
         return;
     }
-    let selects = matches!(
+    let has_selector = matches!(
         stored.kind(),
         Kind::DaemonSet
             | Kind::Job
@@ -44,76 +47,73 @@ pub(super) fn forgive(stored: &Object, errors: &mut Vec<FieldError>) {
             | Kind::MutatingWebhookConfiguration
             | Kind::ValidatingWebhookConfiguration
     );
-    let rules = PODS.iter().chain(SELECTORS.iter().filter(|_| selects));
-    let rules: Vec<_> = rules.filter(|(_, forgiven)| errors.iter().any(forgiven)).collect();
+    let rules = POD_RULES.iter().chain(SELECTOR_RULES.iter().filter(|_| has_selector));
+    let rules: Vec<_> = rules.filter(|(_, is_ignored)| errors.iter().any(is_ignored)).collect();
     if rules.is_empty() {
         return;
     }
-    let mut known = Vec::new();
-    stored.check(&mut known);
-    for (before, forgiven) in rules {
-        if known.iter().any(before) {
-            errors.retain(|own| !forgiven(own));
+    let mut old_errors = Vec::new();
+    stored.check(&mut old_errors);
+    for (is_trigger, is_ignored) in rules {
+        if old_errors.iter().any(is_trigger) {
+            errors.retain(|error| !is_ignored(error));
         }
     }
 }
 
-/// A value in a list of them, where a selector compares with labels.
-fn is_value(own: &FieldError) -> bool {
-    own.path.contains(".matchExpressions[") && own.path.contains("].values[")
+fn is_selector_value_error(error: &FieldError) -> bool {
+    error.path.contains(".matchExpressions[") && error.path.contains("].values[")
 }
 
-/// Anything in the selectors by which a pod looks for its neighbours.
-fn is_of_neighbours(own: &FieldError) -> bool {
-    let is_affinity = [".podAffinity.", ".podAntiAffinity."].iter().any(|it| own.path.contains(it));
-    is_affinity && [".labelSelector.", ".namespaceSelector."].iter().any(|it| own.path.contains(it))
+fn is_pod_affinity_selector_error(error: &FieldError) -> bool {
+    let is_affinity =
+        [".podAffinity.", ".podAntiAffinity."].iter().any(|part| error.path.contains(part));
+    is_affinity
+        && [".labelSelector.", ".namespaceSelector."].iter().any(|part| error.path.contains(part))
 }
 
-/// A value that no label of a node has, where the nodes of a pod or a volume are chosen.
-fn is_of_nodes(own: &FieldError) -> bool {
-    own.path.contains(".nodeAffinity.required") && is_value(own)
+fn is_node_affinity_value_error(error: &FieldError) -> bool {
+    error.path.contains(".nodeAffinity.required") && is_selector_value_error(error)
 }
 
-fn is_of_spreading(own: &FieldError) -> bool {
-    own.path.contains(".topologySpreadConstraints[") && own.path.contains("].labelSelector.")
+fn is_spread_selector_error(error: &FieldError) -> bool {
+    error.path.contains(".topologySpreadConstraints[") && error.path.contains("].labelSelector.")
 }
 
-fn is_spread_key(own: &FieldError) -> bool {
-    own.path.contains(".topologySpreadConstraints[") && own.path.contains("].matchLabelKeys")
+fn is_spread_key_error(error: &FieldError) -> bool {
+    error.path.contains(".topologySpreadConstraints[") && error.path.contains("].matchLabelKeys")
 }
 
-fn is_deletion_cost(own: &FieldError) -> bool {
-    own.path.ends_with(".annotations[controller.kubernetes.io/pod-deletion-cost]")
+fn is_deletion_cost_error(error: &FieldError) -> bool {
+    error.path.ends_with(".annotations[controller.kubernetes.io/pod-deletion-cost]")
 }
 
-/// Huge pages that are asked for in parts.
-fn is_odd_page(own: &FieldError) -> bool {
-    own.detail.contains(" is not positive integer multiple of hugepages-")
+fn is_indivisible_huge_pages_error(error: &FieldError) -> bool {
+    error.detail.contains(" is not positive integer multiple of hugepages-")
 }
 
-/// A setting of the kernel that belongs to the machine, since the pod shares its network.
-fn is_host_setting(own: &FieldError) -> bool {
-    own.path.contains(".sysctls[") && own.detail.starts_with("may not be specified when 'host")
+/// Matches a sysctl that is forbidden because the pod shares a host namespace.
+fn is_host_sysctl_error(error: &FieldError) -> bool {
+    error.path.contains(".sysctls[") && error.detail.starts_with("may not be specified when 'host")
 }
 
-/// A value in the selector of the object itself.
-fn is_own_value(own: &FieldError) -> bool {
-    let of_pod =
-        own.path.contains(".affinity.") || own.path.contains(".topologySpreadConstraints[");
-    is_value(own) && !of_pod
+fn is_object_selector_error(error: &FieldError) -> bool {
+    let in_pod_spec =
+        error.path.contains(".affinity.") || error.path.contains(".topologySpreadConstraints[");
+    is_selector_value_error(error) && !in_pod_spec
 }
 
 #[cfg(test)]
 mod tests {
     use serde_json::{Value, json};
 
-    use crate::api::validation::update;
+    use crate::api::validation::validate_update;
     use crate::api::{Kind, Object};
 
-    const BAD: &str = "no label!";
+    const INVALID_LABEL: &str = "no label!";
 
-    /// What a change of a DaemonSet is refused for.
-    fn refused(old: &Value, new: &Value) -> Vec<String> {
+    /// The field paths of the validation errors of a DaemonSet update.
+    fn update_error_paths(old: &Value, new: &Value) -> Vec<String> {
         let read = |changes: &Value| {
             let mut json = json!({"metadata": {"name": "a", "namespace": "b"}, "spec": {
                 "selector": {"matchLabels": {"app": "a"}}, "template": {
@@ -127,39 +127,44 @@ mod tests {
             object.complete();
             object
         };
-        update(&read(new), &read(old)).iter().map(|own| own.path.clone()).collect()
+        validate_update(&read(new), &read(old)).iter().map(|error| error.path.clone()).collect()
     }
 
-    fn near(value: &str) -> Value {
+    fn pod_anti_affinity(value: &str) -> Value {
         json!({"podAntiAffinity": {"requiredDuringSchedulingIgnoredDuringExecution": [{
             "topologyKey": "kubernetes.io/hostname", "labelSelector": {"matchExpressions": [
                 {"key": "app", "operator": "In", "values": [value]}]}}]}})
     }
 
-    fn on(value: &str) -> Value {
+    fn node_affinity(value: &str) -> Value {
         json!({"nodeAffinity": {"requiredDuringSchedulingIgnoredDuringExecution": {
             "nodeSelectorTerms": [{"matchExpressions": [
                 {"key": "disk", "operator": "In", "values": [value]}]}]}}})
     }
 
     #[test]
-    fn what_was_wrong_before_may_stay_wrong() {
-        let place = "/spec/template/spec/affinity";
-        for affinity in [near, on] {
-            let (good, bad) = (json!({place: affinity("x")}), json!({place: affinity(BAD)}));
-            assert_eq!(refused(&good, &bad).len(), 1);
-            assert_eq!(refused(&bad, &bad), [""; 0]);
-            // The other rule does not profit from it.
-            let other = if affinity("") == near("") { on(BAD) } else { near(BAD) };
-            assert_eq!(refused(&bad, &json!({place: other})).len(), 1);
+    fn update_may_keep_an_already_invalid_value() {
+        let pointer = "/spec/template/spec/affinity";
+        for affinity in [pod_anti_affinity, node_affinity] {
+            let (good, bad) =
+                (json!({pointer: affinity("x")}), json!({pointer: affinity(INVALID_LABEL)}));
+            assert_eq!(update_error_paths(&good, &bad).len(), 1);
+            assert_eq!(update_error_paths(&bad, &bad), [""; 0]);
+            // Ratcheting one rule does not relax the other.
+            let other = if affinity("") == pod_anti_affinity("") {
+                node_affinity(INVALID_LABEL)
+            } else {
+                pod_anti_affinity(INVALID_LABEL)
+            };
+            assert_eq!(update_error_paths(&bad, &json!({pointer: other})).len(), 1);
         }
     }
 
     #[test]
     fn labels_must_always_be_valid() {
-        let bad = json!({"/metadata/labels": {"app": BAD}});
-        assert_eq!(refused(&bad, &bad), ["metadata.labels"]);
-        let bad = json!({"/spec/template/spec/nodeSelector": {"disk": BAD}});
-        assert_eq!(refused(&bad, &bad), ["spec.template.spec.nodeSelector"]);
+        let bad = json!({"/metadata/labels": {"app": INVALID_LABEL}});
+        assert_eq!(update_error_paths(&bad, &bad), ["metadata.labels"]);
+        let bad = json!({"/spec/template/spec/nodeSelector": {"disk": INVALID_LABEL}});
+        assert_eq!(update_error_paths(&bad, &bad), ["spec.template.spec.nodeSelector"]);
     }
 }

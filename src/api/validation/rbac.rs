@@ -5,118 +5,122 @@
 use serde_json::Value;
 
 use crate::api::name_syntax::is_dns1123_subdomain;
-use crate::api::{Kind, Stored};
+use crate::api::{Kind, Unstructured};
 
-use super::object_meta::{no_path_segment, no_subdomain};
-use super::selector::check_written_selector;
-use super::{FieldError, items, text};
+use super::object_meta::{check_dns_subdomain, check_path_segment};
+use super::selector::check_json_selector;
+use super::{FieldError, indexed_items, str_field};
 
-pub(super) const RBAC: &str = "rbac.authorization.k8s.io";
+pub(super) const RBAC_GROUP: &str = "rbac.authorization.k8s.io";
 
-pub(super) fn check_role(role: &Stored, errors: &mut Vec<FieldError>) {
-    for (place, rule) in items(role.at("/rules")) {
-        check_rule(rule, role.kind == Kind::Role, &format!("rules[{place}]"), errors);
+pub(super) fn check_role(role: &Unstructured, errors: &mut Vec<FieldError>) {
+    for (index, rule) in indexed_items(role.at("/rules")) {
+        check_policy_rule(rule, role.kind == Kind::Role, &format!("rules[{index}]"), errors);
     }
-    let Some(gathers) = role.at("/aggregationRule") else { return };
-    let selectors = gathers.get("clusterRoleSelectors");
-    if items(selectors).next().is_none() {
-        let why = "at least one clusterRoleSelector required if aggregationRule is non-nil";
-        errors.push(FieldError::required("aggregationRule.clusterRoleSelectors", why));
+    let Some(aggregation) = role.at("/aggregationRule") else { return };
+    let selectors = aggregation.get("clusterRoleSelectors");
+    if indexed_items(selectors).next().is_none() {
+        let detail = "at least one clusterRoleSelector required if aggregationRule is non-nil";
+        errors.push(FieldError::required("aggregationRule.clusterRoleSelectors", detail));
     }
 }
 
-fn check_rule(rule: &Value, namespaced: bool, path: &str, errors: &mut Vec<FieldError>) {
+fn check_policy_rule(rule: &Value, namespaced: bool, path: &str, errors: &mut Vec<FieldError>) {
     let path = |field: &str| format!("{path}.{field}");
-    let has = |field: &str| items(rule.get(field)).next().is_some();
+    let has = |field: &str| indexed_items(rule.get(field)).next().is_some();
     if !has("verbs") {
-        let why = "verbs must contain at least one value";
-        errors.push(FieldError::required(path("verbs"), why));
+        let detail = "verbs must contain at least one value";
+        errors.push(FieldError::required(path("verbs"), detail));
     }
     if has("nonResourceURLs") {
-        let shown = rule["nonResourceURLs"].to_string();
+        let value = rule["nonResourceURLs"].to_string();
         if namespaced {
-            let why = "namespaced rules cannot apply to non-resource URLs";
-            errors.push(FieldError::invalid(path("nonResourceURLs"), shown.clone(), why));
+            let detail = "namespaced rules cannot apply to non-resource URLs";
+            errors.push(FieldError::invalid(path("nonResourceURLs"), value.clone(), detail));
         }
         if ["apiGroups", "resources", "resourceNames"].into_iter().any(has) {
-            let why = "rules cannot apply to both regular resources and non-resource URLs";
-            errors.push(FieldError::invalid(path("nonResourceURLs"), shown, why));
+            let detail = "rules cannot apply to both regular resources and non-resource URLs";
+            errors.push(FieldError::invalid(path("nonResourceURLs"), value, detail));
         }
         return;
     }
     if !has("apiGroups") {
-        let why = "resource rules must supply at least one api group";
-        errors.push(FieldError::required(path("apiGroups"), why));
+        let detail = "resource rules must supply at least one api group";
+        errors.push(FieldError::required(path("apiGroups"), detail));
     }
     if !has("resources") {
-        let why = "resource rules must supply at least one resource";
-        errors.push(FieldError::required(path("resources"), why));
+        let detail = "resource rules must supply at least one resource";
+        errors.push(FieldError::required(path("resources"), detail));
     }
 }
 
-pub(super) fn check_binding(binding: &Stored, errors: &mut Vec<FieldError>) {
+pub(super) fn check_role_binding(binding: &Unstructured, errors: &mut Vec<FieldError>) {
     let namespaced = binding.kind == Kind::RoleBinding;
     let role = binding.at("/roleRef").unwrap_or(&Value::Null);
-    // A group that nobody wrote is this one, by default.
-    if !["", RBAC].contains(&text(role, "apiGroup")) {
-        errors.push(FieldError::not_supported("roleRef.apiGroup", text(role, "apiGroup"), &[RBAC]));
+    // An empty group defaults to the RBAC group.
+    if !["", RBAC_GROUP].contains(&str_field(role, "apiGroup")) {
+        errors.push(FieldError::not_supported(
+            "roleRef.apiGroup",
+            str_field(role, "apiGroup"),
+            &[RBAC_GROUP],
+        ));
     }
     let kinds: &[&str] = if namespaced { &["ClusterRole", "Role"] } else { &["ClusterRole"] };
-    if !kinds.contains(&text(role, "kind")) {
-        errors.push(FieldError::not_supported("roleRef.kind", text(role, "kind"), kinds));
+    if !kinds.contains(&str_field(role, "kind")) {
+        errors.push(FieldError::not_supported("roleRef.kind", str_field(role, "kind"), kinds));
     }
-    let name = text(role, "name");
+    let name = str_field(role, "name");
     if name.is_empty() {
         errors.push(FieldError::required("roleRef.name", ""));
     } else {
-        no_path_segment("roleRef.name", name, errors);
+        check_path_segment("roleRef.name", name, errors);
     }
-    for (place, subject) in items(binding.at("/subjects")) {
-        check_subject(subject, namespaced, &format!("subjects[{place}]"), errors);
+    for (index, subject) in indexed_items(binding.at("/subjects")) {
+        check_subject(subject, namespaced, &format!("subjects[{index}]"), errors);
     }
 }
 
 fn check_subject(subject: &Value, namespaced: bool, path: &str, errors: &mut Vec<FieldError>) {
     let path = |field: &str| format!("{path}.{field}");
-    let (name, group) = (text(subject, "name"), text(subject, "apiGroup"));
+    let (name, group) = (str_field(subject, "name"), str_field(subject, "apiGroup"));
     if name.is_empty() {
         errors.push(FieldError::required(path("name"), ""));
     }
-    match text(subject, "kind") {
+    match str_field(subject, "kind") {
         "ServiceAccount" => {
             if !name.is_empty() && !is_dns1123_subdomain(name) {
-                no_subdomain(path("name"), name, errors);
+                check_dns_subdomain(path("name"), name, errors);
             }
             if !group.is_empty() {
                 errors.push(FieldError::not_supported(path("apiGroup"), group, &[""]));
             }
-            if !namespaced && text(subject, "namespace").is_empty() {
+            if !namespaced && str_field(subject, "namespace").is_empty() {
                 errors.push(FieldError::required(path("namespace"), ""));
             }
         }
         "User" | "Group" => {
-            if !["", RBAC].contains(&group) {
-                errors.push(FieldError::not_supported(path("apiGroup"), group, &[RBAC]));
+            if !["", RBAC_GROUP].contains(&group) {
+                errors.push(FieldError::not_supported(path("apiGroup"), group, &[RBAC_GROUP]));
             }
         }
         other => {
-            let known = ["Group", "ServiceAccount", "User"];
-            errors.push(FieldError::not_supported(path("kind"), other, &known));
+            let supported = ["Group", "ServiceAccount", "User"];
+            errors.push(FieldError::not_supported(path("kind"), other, &supported));
         }
     }
 }
 
-/// Labels that select something, wherever they stand.
+/// Validates all label selectors in a value, recursively.
 pub(super) fn check_selectors(value: &Value, path: &str, errors: &mut Vec<FieldError>) {
-    for (place, item) in items(Some(value)) {
-        check_selectors(item, &format!("{path}[{place}]"), errors);
+    for (index, item) in indexed_items(Some(value)) {
+        check_selectors(item, &format!("{path}[{index}]"), errors);
     }
-    // Nodes are selected by other rules, and a driver's parameters by none.
+    // Node selectors have their own rules, and driver parameters are not validated.
     if [".nodeAffinity", ".nodeSelector", ".parameters"].iter().any(|end| path.ends_with(end)) {
         return;
     }
     if value.get("matchLabels").or_else(|| value.get("matchExpressions")).is_some() {
-        return check_written_selector(value, path, errors);
+        return check_json_selector(value, path, errors);
     }
     for (name, inner) in value.as_object().into_iter().flatten() {
         check_selectors(inner, &format!("{path}.{name}"), errors);

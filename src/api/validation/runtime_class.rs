@@ -2,18 +2,18 @@
 
 use serde_json::Value;
 
-use crate::api::Stored;
+use crate::api::Unstructured;
 use crate::api::name_syntax::is_dns1123_label;
 
 use super::FieldError;
-use super::object_meta::no_label;
+use super::object_meta::check_dns_label;
 
-/// Checks how a runtime is called.
+/// Validates a RuntimeClass.
 ///
 /// Source: kubernetes/kubernetes:pkg/apis/node/validation/validation.go `ValidateRuntimeClass`.
-pub(super) fn check_runtime_class(own: &Stored, errors: &mut Vec<FieldError>) {
-    let handler = own.at("/handler").and_then(Value::as_str).unwrap_or("");
+pub(super) fn check_runtime_class(object: &Unstructured, errors: &mut Vec<FieldError>) {
+    let handler = object.at("/handler").and_then(Value::as_str).unwrap_or("");
     if !is_dns1123_label(handler) {
-        no_label("handler", handler, errors);
+        check_dns_label("handler", handler, errors);
     }
 }

@@ -8,38 +8,42 @@ use serde_json::Value;
 
 use crate::api::{Labels, Pod, PodSpec};
 
-use super::pod_volumes::check_below;
-use super::{FieldError, text};
+use super::pod_volumes::check_descending_path;
+use super::{FieldError, str_field};
 
-/// The seccomp profile of a pod.
+/// The annotation key for a pod's seccomp profile.
 pub(crate) const SECCOMP_POD: &str = "seccomp.security.alpha.kubernetes.io/pod";
-/// The seccomp profile of a container; its name follows.
+/// The annotation key prefix for a container's seccomp profile. The container name follows.
 pub(crate) const SECCOMP_CONTAINER: &str = "container.seccomp.security.alpha.kubernetes.io/";
-/// The AppArmor profile of a container; its name follows.
+/// The annotation key prefix for a container's AppArmor profile. The container name follows.
 pub const APP_ARMOR: &str = "container.apparmor.security.beta.kubernetes.io/";
-/// A profile of the node; its path or name follows.
-const LOCAL: &str = "localhost/";
+/// The prefix of a profile that is stored on the node.
+const LOCALHOST_PREFIX: &str = "localhost/";
 
-/// A sort of profiles: the field, the word in messages, and what stands for its types.
-struct Sort {
+/// Seccomp or AppArmor: the field name, the label in messages, and the annotation values for
+/// `RuntimeDefault`.
+struct ProfileKind {
     field: &'static str,
-    word: &'static str,
+    label: &'static str,
     runtime_default: &'static [&'static str],
 }
 
-const SECCOMP: Sort = Sort {
+const SECCOMP_KIND: ProfileKind = ProfileKind {
     field: "seccompProfile",
-    word: "seccomp",
+    label: "seccomp",
     runtime_default: &["runtime/default", "docker/default"],
 };
-const ARMOR: Sort =
-    Sort { field: "appArmorProfile", word: "apparmor", runtime_default: &["runtime/default"] };
+const APP_ARMOR_KIND: ProfileKind = ProfileKind {
+    field: "appArmorProfile",
+    label: "apparmor",
+    runtime_default: &["runtime/default"],
+};
 
 fn has_profiles(annotations: &Labels) -> bool {
-    let known = |key: &str| {
+    let is_profile_key = |key: &str| {
         key == SECCOMP_POD || key.starts_with(SECCOMP_CONTAINER) || key.starts_with(APP_ARMOR)
     };
-    annotations.iter().any(|(key, _)| known(key))
+    annotations.iter().any(|(key, _)| is_profile_key(key))
 }
 
 /// Checks profiles in the annotations of a pod or of a template.
@@ -55,75 +59,90 @@ pub(super) fn check_profiles(
         }
         let Some(name) = key.strip_prefix(APP_ARMOR) else { continue };
         let mut containers = spec.init_containers.iter().chain(spec.containers.iter());
-        if !containers.any(|own| own.name == name) {
+        if !containers.any(|container| container.name == name) {
             let path = format!("{path}[{key}]");
             errors.push(FieldError::invalid_text(path, name, "container not found"));
         }
         let profile: &str = profile;
-        if !["", "runtime/default", "unconfined"].contains(&profile) && !profile.starts_with(LOCAL)
+        if !["", "runtime/default", "unconfined"].contains(&profile)
+            && !profile.starts_with(LOCALHOST_PREFIX)
         {
-            let why = format!("invalid AppArmor profile name: {profile:?}");
-            errors.push(FieldError::invalid_text(format!("{path}[{key}]"), profile, &why));
+            let detail = format!("invalid AppArmor profile name: {profile:?}");
+            errors.push(FieldError::invalid_text(format!("{path}[{key}]"), profile, &detail));
         }
     }
 }
 
 fn check_seccomp(profile: &str, path: &str, errors: &mut Vec<FieldError>) {
-    if let Some(local) = profile.strip_prefix(LOCAL) {
-        check_below(local, &|| path.to_owned(), errors);
+    if let Some(local) = profile.strip_prefix(LOCALHOST_PREFIX) {
+        check_descending_path(local, &|| path.to_owned(), errors);
     } else if !["runtime/default", "docker/default", "unconfined"].contains(&profile) {
         errors.push(FieldError::invalid_text(path, profile, "must be a valid seccomp profile"));
     }
 }
 
-/// Checks that fields and annotations of a new pod say the same.
-pub(super) fn check_agreement(pod: &Pod, errors: &mut Vec<FieldError>) {
+pub(super) fn check_annotations_match_fields(pod: &Pod, errors: &mut Vec<FieldError>) {
     let (annotations, spec) = (&pod.metadata.annotations, &pod.spec);
     if spec.rest.is_empty() || !has_profiles(annotations) {
         return;
     }
-    let whole = spec.rest.get("securityContext");
-    if let Some(said) = annotations.get(SECCOMP_POD) {
-        compare(said, (whole, &SECCOMP), "spec.securityContext", errors);
+    let pod_context = spec.rest.get("securityContext");
+    if let Some(annotation) = annotations.get(SECCOMP_POD) {
+        check_profile_matches(
+            annotation,
+            (pod_context, &SECCOMP_KIND),
+            "spec.securityContext",
+            errors,
+        );
     }
     let is_windows = spec.rest.at("/os/name").and_then(Value::as_str) == Some("windows");
     for (list, containers) in
         [("initContainers", &spec.init_containers), ("containers", &spec.containers)]
     {
-        for (place, container) in containers.iter().enumerate() {
-            let own = spec.rest.at(&format!("/{list}/{place}/securityContext"));
-            let path = format!("spec.{list}[{place}].securityContext");
-            if let Some(said) = annotations.get(&format!("{SECCOMP_CONTAINER}{}", container.name)) {
-                compare(said, (own, &SECCOMP), &path, errors);
+        for (index, container) in containers.iter().enumerate() {
+            let context = spec.rest.at(&format!("/{list}/{index}/securityContext"));
+            let path = format!("spec.{list}[{index}].securityContext");
+            if let Some(annotation) =
+                annotations.get(&format!("{SECCOMP_CONTAINER}{}", container.name))
+            {
+                check_profile_matches(annotation, (context, &SECCOMP_KIND), &path, errors);
             }
-            let said = annotations.get(&format!("{APP_ARMOR}{}", container.name));
-            if let Some(said) = said.filter(|_| !is_windows) {
-                let has_own = own.is_some_and(|own| own.get(ARMOR.field).is_some());
-                compare(said, (if has_own { own } else { whole }, &ARMOR), &path, errors);
+            let annotation = annotations.get(&format!("{APP_ARMOR}{}", container.name));
+            if let Some(annotation) = annotation.filter(|_| !is_windows) {
+                let has_profile =
+                    context.is_some_and(|context| context.get(APP_ARMOR_KIND.field).is_some());
+                check_profile_matches(
+                    annotation,
+                    (if has_profile { context } else { pod_context }, &APP_ARMOR_KIND),
+                    &path,
+                    errors,
+                );
             }
         }
     }
 }
 
-fn compare(
-    said: &str,
-    (context, sort): (Option<&Value>, &Sort),
+fn check_profile_matches(
+    annotation: &str,
+    (context, kind): (Option<&Value>, &ProfileKind),
     path: &str,
     errors: &mut Vec<FieldError>,
 ) {
-    let Some(profile) = context.and_then(|own| own.get(sort.field)) else { return };
-    let (agrees, local) = match text(profile, "type") {
-        "Unconfined" => (said == "unconfined", None),
-        "RuntimeDefault" => (sort.runtime_default.contains(&said), None),
-        "Localhost" => (said.starts_with(LOCAL), said.strip_prefix(LOCAL)),
+    let Some(profile) = context.and_then(|context| context.get(kind.field)) else { return };
+    let (matches, local) = match str_field(profile, "type") {
+        "Unconfined" => (annotation == "unconfined", None),
+        "RuntimeDefault" => (kind.runtime_default.contains(&annotation), None),
+        "Localhost" => {
+            (annotation.starts_with(LOCALHOST_PREFIX), annotation.strip_prefix(LOCALHOST_PREFIX))
+        }
         _ => return,
     };
-    let (field, word) = (sort.field, sort.word);
-    if !agrees {
-        let why = format!("{word} type in annotation and field must match");
-        errors.push(FieldError::forbidden(format!("{path}.{field}.type"), &why));
-    } else if local.is_some_and(|local| local != text(profile, "localhostProfile")) {
-        let why = format!("{word} profile in annotation and field must match");
-        errors.push(FieldError::forbidden(format!("{path}.{field}.localhostProfile"), &why));
+    let (field, label) = (kind.field, kind.label);
+    if !matches {
+        let detail = format!("{label} type in annotation and field must match");
+        errors.push(FieldError::forbidden(format!("{path}.{field}.type"), &detail));
+    } else if local.is_some_and(|local| local != str_field(profile, "localhostProfile")) {
+        let detail = format!("{label} profile in annotation and field must match");
+        errors.push(FieldError::forbidden(format!("{path}.{field}.localhostProfile"), &detail));
     }
 }

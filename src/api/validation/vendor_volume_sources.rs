@@ -5,11 +5,11 @@
 
 use serde_json::Value;
 
-use crate::api::name_syntax::{dns1123_subdomain_faults, is_dns1123_label, is_dns1123_subdomain};
+use crate::api::name_syntax::{dns1123_subdomain_errors, is_dns1123_label, is_dns1123_subdomain};
 
-use super::object_meta::{no_label, no_subdomain};
-use super::pod_volumes::{check_below, check_fields, check_steps};
-use super::{FieldError, items, text};
+use super::object_meta::{check_dns_label, check_dns_subdomain};
+use super::pod_volumes::{check_descending_path, check_downward_api, check_no_backsteps};
+use super::{FieldError, indexed_items, str_field};
 
 const HOST_PATH_TYPES: [&str; 8] = [
     "",
@@ -21,8 +21,8 @@ const HOST_PATH_TYPES: [&str; 8] = [
     "FileOrCreate",
     "Socket",
 ];
-/// What a source must say.
-const NEEDS: [(&str, &[&str]); 23] = [
+/// The required fields of each volume source.
+const REQUIRED_FIELDS: [(&str, &[&str]); 23] = [
     ("awsElasticBlockStore", &["volumeID"]),
     ("azureDisk", &["diskName", "diskURI"]),
     ("azureFile", &["secretName", "shareName"]),
@@ -47,89 +47,99 @@ const NEEDS: [(&str, &[&str]); 23] = [
     ("downwardAPI", &[]),
     ("image", &[]),
 ];
-/// Longest name of a driver \[bytes\].
+/// The maximum length of a CSI driver name, in bytes.
 const DRIVER_LENGTH_MAX: usize = 63;
-/// Parts of a disk, and units behind a port, are numbered with one byte.
-const LAST_PART: i64 = 255;
+/// Partition numbers and LUNs fit in one byte.
+const MAX_PARTITION_OR_LUN: i64 = 255;
 
-/// Checks a source that nobody simulates.
-pub(super) fn check_other(name: &str, source: &Value, path: &str, errors: &mut Vec<FieldError>) {
-    // Upstream calls this one otherwise.
+/// Validates a volume source that is not simulated.
+pub(super) fn check_vendor_source(
+    name: &str,
+    source: &Value,
+    path: &str,
+    errors: &mut Vec<FieldError>,
+) {
+    // Upstream uses a different name for this source in error paths.
     let path = path.replace("gcePersistentDisk", "persistentDisk");
     let at = |field: &str| format!("{path}.{field}");
-    let given = |field: &str| text(source, field);
-    let is_empty =
-        |field: &&&str| given(field).is_empty() && items(source.get(field)).next().is_none();
-    let needs = NEEDS.iter().find(|(own, _)| *own == name).map_or(&[][..], |(_, fields)| fields);
-    errors.extend(needs.iter().filter(is_empty).map(|field| FieldError::required(at(field), "")));
+    let get_str = |field: &str| str_field(source, field);
+    let is_empty = |field: &&&str| {
+        get_str(field).is_empty() && indexed_items(source.get(field)).next().is_none()
+    };
+    let required = REQUIRED_FIELDS
+        .iter()
+        .find(|(kind, _)| *kind == name)
+        .map_or(&[][..], |(_, fields)| fields);
+    errors
+        .extend(required.iter().filter(is_empty).map(|field| FieldError::required(at(field), "")));
     match name {
         "hostPath" => {
-            check_steps(given("path"), &|| at("path"), errors);
-            if !HOST_PATH_TYPES.contains(&given("type")) {
-                let known = &HOST_PATH_TYPES;
-                errors.push(FieldError::not_supported(at("type"), given("type"), known));
+            check_no_backsteps(get_str("path"), &|| at("path"), errors);
+            if !HOST_PATH_TYPES.contains(&get_str("type")) {
+                let supported = &HOST_PATH_TYPES;
+                errors.push(FieldError::not_supported(at("type"), get_str("type"), supported));
             }
         }
-        "local" => check_steps(given("path"), &|| at("path"), errors),
-        "gitRepo" => check_below(given("directory"), &|| at("directory"), errors),
-        "nfs" if !given("path").starts_with('/') => {
-            let why = "must be an absolute path";
-            errors.push(FieldError::invalid_text(at("path"), given("path"), why));
+        "local" => check_no_backsteps(get_str("path"), &|| at("path"), errors),
+        "gitRepo" => check_descending_path(get_str("directory"), &|| at("directory"), errors),
+        "nfs" if !get_str("path").starts_with('/') => {
+            let detail = "must be an absolute path";
+            errors.push(FieldError::invalid_text(at("path"), get_str("path"), detail));
         }
         "awsElasticBlockStore" | "gcePersistentDisk" => {
-            let part = source.get("partition").and_then(Value::as_i64).unwrap_or(0);
-            if !(0..=LAST_PART).contains(&part) {
-                let why = "must be between 1 and 255, inclusive";
-                errors.push(FieldError::invalid(at("partition"), part.to_string(), why));
+            let partition = source.get("partition").and_then(Value::as_i64).unwrap_or(0);
+            if !(0..=MAX_PARTITION_OR_LUN).contains(&partition) {
+                let detail = "must be between 1 and 255, inclusive";
+                errors.push(FieldError::invalid(at("partition"), partition.to_string(), detail));
             }
         }
         "azureDisk" => check_azure(source, &path, errors),
         "csi" => check_csi(source, &path, errors),
-        "downwardAPI" => check_fields(Some(source), &|| path.clone(), errors),
-        "fc" => check_fibre(source, &path, errors),
-        "flexVolume" => check_options(source.get("options"), &path, errors),
+        "downwardAPI" => check_downward_api(Some(source), &|| path.clone(), errors),
+        "fc" => check_fibre_channel(source, &path, errors),
+        "flexVolume" => check_flex_options(source.get("options"), &path, errors),
         "flocker" => check_flocker(source, &path, errors),
         "image" => {
-            let (policy, known) = (given("pullPolicy"), ["Always", "IfNotPresent", "Never"]);
-            if !policy.is_empty() && !known.contains(&policy) {
-                errors.push(FieldError::not_supported(at("pullPolicy"), policy, &known));
+            let (policy, supported) = (get_str("pullPolicy"), ["Always", "IfNotPresent", "Never"]);
+            if !policy.is_empty() && !supported.contains(&policy) {
+                errors.push(FieldError::not_supported(at("pullPolicy"), policy, &supported));
             }
         }
         "iscsi" => check_iscsi(source, &path, errors),
         "quobyte" => check_quobyte(source, &path, errors),
         "storageos" => {
             for field in ["volumeName", "volumeNamespace"] {
-                if !given(field).is_empty() && !is_dns1123_label(given(field)) {
-                    no_label(at(field), given(field), errors);
+                if !get_str(field).is_empty() && !is_dns1123_label(get_str(field)) {
+                    check_dns_label(at(field), get_str(field), errors);
                 }
             }
         }
         _ => {}
     }
     if source.get("endpointsNamespace") == Some(&"".into()) {
-        let why = "if the endpointnamespace is set, it must be a valid namespace name";
-        errors.push(FieldError::invalid_text(at("endpointsNamespace"), "", why));
+        let detail = "if the endpointnamespace is set, it must be a valid namespace name";
+        errors.push(FieldError::invalid_text(at("endpointsNamespace"), "", detail));
     }
     let secret = source.get("secretRef").filter(|_| ["cinder", "storageos"].contains(&name));
-    if secret.is_some_and(|own| text(own, "name").is_empty()) {
+    if secret.is_some_and(|secret| str_field(secret, "name").is_empty()) {
         errors.push(FieldError::required(at("secretRef.name"), ""));
     }
 }
 
 fn check_azure(source: &Value, path: &str, errors: &mut Vec<FieldError>) {
     let at = |field: &str| format!("{path}.{field}");
-    let known: [(&str, &[&str]); 2] = [
+    let supported: [(&str, &[&str]); 2] = [
         ("cachingMode", &["None", "ReadOnly", "ReadWrite"]),
         ("kind", &["Dedicated", "Managed", "Shared"]),
     ];
-    for (field, known) in known {
+    for (field, supported) in supported {
         let value = source.get(field).and_then(Value::as_str);
-        if let Some(value) = value.filter(|own| !known.contains(own)) {
-            errors.push(FieldError::not_supported(at(field), value, known));
+        if let Some(value) = value.filter(|value| !supported.contains(value)) {
+            errors.push(FieldError::not_supported(at(field), value, supported));
         }
     }
-    let disk = text(source, "diskURI");
-    let (start, form) = match source.get("kind").and_then(Value::as_str) {
+    let disk = str_field(source, "diskURI");
+    let (prefix, pattern) = match source.get("kind").and_then(Value::as_str) {
         Some("Managed") => (
             "/subscriptions/",
             "/subscriptions/{sub-id}/resourcegroups/{group-name}/providers/microsoft.compute/disks/{disk-id}",
@@ -140,96 +150,97 @@ fn check_azure(source: &Value, path: &str, errors: &mut Vec<FieldError>) {
             "https://{account-name}.blob.core.windows.net/{container-name}/{disk-name}.vhd",
         ),
     };
-    if !disk.starts_with(start) {
-        errors.push(FieldError::not_supported(at("diskURI"), disk, &[form]));
+    if !disk.starts_with(prefix) {
+        errors.push(FieldError::not_supported(at("diskURI"), disk, &[pattern]));
     }
 }
 
 fn check_csi(source: &Value, path: &str, errors: &mut Vec<FieldError>) {
-    let driver = text(source, "driver");
+    let driver = str_field(source, "driver");
     if driver.len() > DRIVER_LENGTH_MAX {
         errors.push(FieldError::too_long(format!("{path}.driver"), DRIVER_LENGTH_MAX));
     }
-    let faults = dns1123_subdomain_faults(&driver.to_lowercase());
-    let error = |why: &String| FieldError::invalid_text(format!("{path}.driver"), driver, why);
-    errors.extend(faults.iter().map(error));
-    // Volumes of pods look for their secrets next to the pod; the others say where they are.
-    let is_own = path.contains(".volumes[");
+    let problems = dns1123_subdomain_errors(&driver.to_lowercase());
+    let error =
+        |detail: &String| FieldError::invalid_text(format!("{path}.driver"), driver, detail);
+    errors.extend(problems.iter().map(error));
+    // Inline volumes use secrets in the pod's namespace. Persistent volumes must specify the namespace.
+    let is_inline = path.contains(".volumes[");
     for (field, secret) in source.as_object().into_iter().flatten() {
-        // Upstream has no rule for the secret with which a volume is staged.
+        // Upstream does not validate `nodeStageSecretRef`.
         if !field.ends_with("SecretRef") || field == "nodeStageSecretRef" || secret.is_null() {
             continue;
         }
         let at = |part: &str| format!("{path}.{field}.{part}");
-        for part in ["name", "namespace"].into_iter().take(if is_own { 1 } else { 2 }) {
-            let value = text(secret, part);
+        for part in ["name", "namespace"].into_iter().take(if is_inline { 1 } else { 2 }) {
+            let value = str_field(secret, part);
             if value.is_empty() {
                 errors.push(FieldError::required(at(part), ""));
             } else if part == "namespace" && !is_dns1123_label(value) {
-                no_label(at(part), value, errors);
+                check_dns_label(at(part), value, errors);
             } else if !is_dns1123_subdomain(value) {
-                let path = if is_own { format!("{path}.name") } else { at(part) };
-                no_subdomain(path, value, errors);
+                let path = if is_inline { format!("{path}.name") } else { at(part) };
+                check_dns_subdomain(path, value, errors);
             }
         }
     }
 }
 
-fn check_fibre(source: &Value, path: &str, errors: &mut Vec<FieldError>) {
+fn check_fibre_channel(source: &Value, path: &str, errors: &mut Vec<FieldError>) {
     let at = |field: &str| format!("{path}.{field}");
-    let there = |field: &str| items(source.get(field)).next().is_some();
-    match (there("targetWWNs"), there("wwids")) {
+    let is_set = |field: &str| indexed_items(source.get(field)).next().is_some();
+    match (is_set("targetWWNs"), is_set("wwids")) {
         (false, false) => {
-            let why = "must specify either targetWWNs or wwids, but not both";
-            errors.push(FieldError::required(at("targetWWNs"), why));
+            let detail = "must specify either targetWWNs or wwids, but not both";
+            errors.push(FieldError::required(at("targetWWNs"), detail));
         }
         (true, true) => {
-            let why = "targetWWNs and wwids can not be specified simultaneously";
+            let detail = "targetWWNs and wwids can not be specified simultaneously";
             let names = source.get("targetWWNs");
-            errors.push(FieldError::invalid_json(at("targetWWNs"), &names, why));
+            errors.push(FieldError::invalid_json(at("targetWWNs"), &names, detail));
         }
         _ => {}
     }
-    if there("targetWWNs") {
+    if is_set("targetWWNs") {
         match source.get("lun").and_then(Value::as_i64) {
-            Some(unit) => check_unit(unit, at("lun"), errors),
+            Some(lun) => check_lun(lun, at("lun"), errors),
             None => {
-                let why = "lun is required if targetWWNs is specified";
-                errors.push(FieldError::required(at("lun"), why));
+                let detail = "lun is required if targetWWNs is specified";
+                errors.push(FieldError::required(at("lun"), detail));
             }
         }
     }
 }
 
-fn check_unit(unit: i64, path: String, errors: &mut Vec<FieldError>) {
-    if !(0..=LAST_PART).contains(&unit) {
-        let why = "must be between 0 and 255, inclusive";
-        errors.push(FieldError::invalid(path, unit.to_string(), why));
+fn check_lun(lun: i64, path: String, errors: &mut Vec<FieldError>) {
+    if !(0..=MAX_PARTITION_OR_LUN).contains(&lun) {
+        let detail = "must be between 0 and 255, inclusive";
+        errors.push(FieldError::invalid(path, lun.to_string(), detail));
     }
 }
 
-/// Options of a driver do not speak in the name of Kubernetes.
-fn check_options(options: Option<&Value>, path: &str, errors: &mut Vec<FieldError>) {
+/// Driver options must not use the reserved Kubernetes prefixes.
+fn check_flex_options(options: Option<&Value>, path: &str, errors: &mut Vec<FieldError>) {
     for (key, _) in options.and_then(Value::as_object).into_iter().flatten() {
         let owner = key.split_once('/').map_or(key.as_str(), |(owner, _)| owner);
         let owner = format!(".{}", owner.to_lowercase());
         if owner.ends_with(".kubernetes.io") || owner.ends_with(".k8s.io") {
-            let why = "kubernetes.io and k8s.io namespaces are reserved";
-            errors.push(FieldError::invalid_text(format!("{path}.options[{key}]"), key, why));
+            let detail = "kubernetes.io and k8s.io namespaces are reserved";
+            errors.push(FieldError::invalid_text(format!("{path}.options[{key}]"), key, detail));
         }
     }
 }
 
 fn check_flocker(source: &Value, path: &str, errors: &mut Vec<FieldError>) {
-    let name = text(source, "datasetName");
-    match (name.is_empty(), text(source, "datasetUUID").is_empty()) {
+    let name = str_field(source, "datasetName");
+    match (name.is_empty(), str_field(source, "datasetUUID").is_empty()) {
         (true, true) => {
-            let why = "one of datasetName and datasetUUID is required";
-            errors.push(FieldError::required(path, why));
+            let detail = "one of datasetName and datasetUUID is required";
+            errors.push(FieldError::required(path, detail));
         }
         (false, false) => {
-            let why = "datasetName and datasetUUID can not be specified simultaneously";
-            errors.push(FieldError::invalid_text(path, "resource", why));
+            let detail = "datasetName and datasetUUID can not be specified simultaneously";
+            errors.push(FieldError::invalid_text(path, "resource", detail));
         }
         _ => {}
     }
@@ -241,67 +252,69 @@ fn check_flocker(source: &Value, path: &str, errors: &mut Vec<FieldError>) {
 
 fn check_iscsi(source: &Value, path: &str, errors: &mut Vec<FieldError>) {
     let at = |field: &str| format!("{path}.{field}");
-    for (field, told) in [("iqn", "iqn"), ("initiatorName", "initiatorname")] {
+    for (field, error_field) in [("iqn", "iqn"), ("initiatorName", "initiatorname")] {
         let name = source.get(field).and_then(Value::as_str);
-        let why = match name {
+        let detail = match name {
             None => continue,
             Some("") if field == "iqn" => continue,
-            Some(name) if ["iqn", "eui", "naa"].iter().all(|own| !name.starts_with(own)) => {
+            Some(name) if ["iqn", "eui", "naa"].iter().all(|prefix| !name.starts_with(prefix)) => {
                 "must be valid format starting with iqn, eui, or naa"
             }
             Some(name) if !is_iscsi_name(name) => "must be valid format",
             Some(_) => continue,
         };
-        errors.push(FieldError::invalid_text(at(told), name.unwrap_or(""), why));
+        errors.push(FieldError::invalid_text(at(error_field), name.unwrap_or(""), detail));
     }
-    check_unit(source.get("lun").and_then(Value::as_i64).unwrap_or(0), at("lun"), errors);
-    let asks = |field: &str| source.get(field) == Some(&true.into());
-    if (asks("chapAuthDiscovery") || asks("chapAuthSession")) && source.get("secretRef").is_none() {
+    check_lun(source.get("lun").and_then(Value::as_i64).unwrap_or(0), at("lun"), errors);
+    let is_enabled = |field: &str| source.get(field) == Some(&true.into());
+    if (is_enabled("chapAuthDiscovery") || is_enabled("chapAuthSession"))
+        && source.get("secretRef").is_none()
+    {
         errors.push(FieldError::required(at("secretRef"), ""));
     }
 }
 
 /// Source: as above, `iscsiInitiatorIqnRegex` `iscsiInitiatorEuiRegex` `iscsiInitiatorNaaRegex`.
 fn is_iscsi_name(name: &str) -> bool {
-    let letters = |text: &str, count: usize| {
-        text.len() == count + 1 && text.bytes().skip(1).all(|own| own.is_ascii_alphanumeric())
+    let is_identifier = |text: &str, count: usize| {
+        text.len() == count + 1 && text.bytes().skip(1).all(|byte| byte.is_ascii_alphanumeric())
     };
     if let Some(rest) = name.strip_prefix("eui") {
-        return letters(rest, 16);
+        return is_identifier(rest, 16);
     }
     if let Some(rest) = name.strip_prefix("naa") {
-        return letters(rest, 32);
+        return is_identifier(rest, 32);
     }
-    // `iqn.`, year and month, domain, `:`, name.
-    let Some((date, rest)) = name.strip_prefix("iqn.").and_then(|own| own.split_once('.')) else {
+    // The format is `iqn.YYYY-MM.domain:name`.
+    let Some((date, rest)) = name.strip_prefix("iqn.").and_then(|rest| rest.split_once('.')) else {
         return false;
     };
-    let Some((domain, own)) = rest.split_once(':') else { return false };
+    let Some((domain, target)) = rest.split_once(':') else { return false };
     let is_date = date.len() == 7
-        && date.bytes().enumerate().all(|(place, letter)| match place {
-            4 => letter == b'-',
-            _ => letter.is_ascii_digit(),
+        && date.bytes().enumerate().all(|(index, ch)| match index {
+            4 => ch == b'-',
+            _ => ch.is_ascii_digit(),
         });
-    let of_domain = |letter: u8| letter.is_ascii_alphanumeric() || b"-.".contains(&letter);
-    let of_name = |letter: char| !",;*&$|".contains(letter) && !letter.is_ascii_whitespace();
+    let is_domain_char = |ch: u8| ch.is_ascii_alphanumeric() || b"-.".contains(&ch);
+    let is_name_char = |ch: char| !",;*&$|".contains(ch) && !ch.is_ascii_whitespace();
     is_date
         && !domain.is_empty()
-        && domain.bytes().all(of_domain)
-        && !own.is_empty()
-        && own.chars().all(of_name)
+        && domain.bytes().all(is_domain_char)
+        && !target.is_empty()
+        && target.chars().all(is_name_char)
 }
 
 fn check_quobyte(source: &Value, path: &str, errors: &mut Vec<FieldError>) {
-    let registry = text(source, "registry");
-    let why = "must be a host:port pair or multiple pairs separated by commas";
+    let registry = str_field(source, "registry");
+    let detail = "must be a host:port pair or multiple pairs separated by commas";
     if registry.is_empty() {
-        errors.push(FieldError::required(format!("{path}.registry"), why));
-    } else if text(source, "tenant").len() > 64 {
-        let why = "must be a UUID and may not exceed a length of 64 characters";
-        errors.push(FieldError::required(format!("{path}.tenant"), why));
+        errors.push(FieldError::required(format!("{path}.registry"), detail));
+    } else if str_field(source, "tenant").len() > 64 {
+        let detail = "must be a UUID and may not exceed a length of 64 characters";
+        errors.push(FieldError::required(format!("{path}.tenant"), detail));
     } else {
         for _ in registry.split(',').filter(|pair| pair.matches(':').count() != 1) {
-            errors.push(FieldError::invalid_text(format!("{path}.registry"), registry, why));
+            errors.push(FieldError::invalid_text(format!("{path}.registry"), registry, detail));
         }
     }
 }
@@ -311,7 +324,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn names_of_iscsi_have_three_forms() {
+    fn iscsi_names_must_be_iqn_eui_or_naa() {
         for name in [
             "iqn.2015-02.example.com:test",
             "iqn.2015-02.example.com:disk:1",

@@ -8,99 +8,102 @@ use serde_json::Value;
 use crate::api::pod_volumes::Volume;
 use crate::api::{Container, PodSpec};
 
-use super::pod_volumes::check_below;
-use super::{FieldError, items, text};
+use super::pod_volumes::check_descending_path;
+use super::{FieldError, indexed_items, str_field};
 
-/// How mounts inside a mount are passed on.
+/// The mount propagation modes.
 const PROPAGATIONS: [&str; 3] = ["Bidirectional", "HostToContainer", "None"];
 
-/// Checks how a volume is mounted. Upstream leaves the place of the mount out of most ways.
+/// Validates a volume mount. Upstream omits the mount's index from most error paths.
 pub(super) fn check_mount(
     (container, mount): (&Container, &Value),
-    left: &Value,
-    (at, place): (&dyn Fn() -> String, usize),
+    raw: &Value,
+    (at, index): (&dyn Fn() -> String, usize),
     errors: &mut Vec<FieldError>,
 ) {
     let path = |field: &str| format!("{}.volumeMounts.{field}", at());
-    let typed = container.volume_mounts.get(place);
+    let typed = container.volume_mounts.get(index);
     let (propagation, recursive) =
-        (text(mount, "mountPropagation"), text(mount, "recursiveReadOnly"));
-    let expression = text(mount, "subPathExpr");
+        (str_field(mount, "mountPropagation"), str_field(mount, "recursiveReadOnly"));
+    let expression = str_field(mount, "subPathExpr");
     if !expression.is_empty() {
-        if typed.is_some_and(|own| !own.sub_path.is_empty()) {
-            let why = "subPathExpr and subPath are mutually exclusive";
-            let path = format!("{}.volumeMounts[{place}].subPathExpr", at());
-            errors.push(FieldError::invalid_text(path, expression, why));
+        if typed.is_some_and(|mount| !mount.sub_path.is_empty()) {
+            let message = "subPathExpr and subPath are mutually exclusive";
+            let path = format!("{}.volumeMounts[{index}].subPathExpr", at());
+            errors.push(FieldError::invalid_text(path, expression, message));
         }
-        check_below(expression, &|| path("subPathExpr"), errors);
+        check_descending_path(expression, &|| path("subPathExpr"), errors);
     }
     let is_privileged =
-        left.pointer("/securityContext/privileged").and_then(Value::as_bool) == Some(true);
+        raw.pointer("/securityContext/privileged").and_then(Value::as_bool) == Some(true);
     if mount.get("mountPropagation").is_some() && !PROPAGATIONS.contains(&propagation) {
         let path = path("mountPropagation");
         errors.push(FieldError::not_supported(path, propagation, &PROPAGATIONS));
     } else if propagation == "Bidirectional" && !is_privileged {
-        let why = "Bidirectional mount propagation is available only to privileged containers";
-        errors.push(FieldError::forbidden(path("mountPropagation"), why));
+        let message = "Bidirectional mount propagation is available only to privileged containers";
+        errors.push(FieldError::forbidden(path("mountPropagation"), message));
     }
     let path = || path("recursiveReadOnly");
     match recursive {
         "" if mount.get("recursiveReadOnly").is_none() => {}
         "Disabled" => {}
         "Enabled" | "IfPossible" => {
-            if !typed.is_some_and(|own| own.read_only) {
-                let why = "may only be specified when readOnly is true";
-                errors.push(FieldError::forbidden(path(), why));
+            if !typed.is_some_and(|mount| mount.read_only) {
+                let message = "may only be specified when readOnly is true";
+                errors.push(FieldError::forbidden(path(), message));
             }
             if !["", "None"].contains(&propagation) {
-                let why = "may only be specified when mountPropagation is None or not specified";
-                errors.push(FieldError::forbidden(path(), why));
+                let message =
+                    "may only be specified when mountPropagation is None or not specified";
+                errors.push(FieldError::forbidden(path(), message));
             }
         }
         _ => {
-            let known = ["Disabled", "Enabled", "IfPossible"];
-            errors.push(FieldError::not_supported(path(), recursive, &known));
+            let allowed = ["Disabled", "Enabled", "IfPossible"];
+            errors.push(FieldError::not_supported(path(), recursive, &allowed));
         }
     }
 }
 
-/// Disks that a container gets as devices, and not as folders.
-pub(super) fn check_devices(
+/// Validates the volumes that a container uses as raw block devices.
+pub(super) fn check_volume_devices(
     (container, spec): (&Container, &PodSpec),
-    left: &Value,
+    raw: &Value,
     at: &dyn Fn() -> String,
     errors: &mut Vec<FieldError>,
 ) {
-    let devices = || items(left.get("volumeDevices"));
-    for (place, device) in devices() {
-        let (name, device_path) = (text(device, "name"), text(device, "devicePath"));
+    let devices = || indexed_items(raw.get("volumeDevices"));
+    for (index, device) in devices() {
+        let (name, device_path) = (str_field(device, "name"), str_field(device, "devicePath"));
         let earlier = |field: &str| {
-            let value = text(device, field);
-            !value.is_empty() && devices().take(place).any(|(_, own)| text(own, field) == value)
+            let value = str_field(device, field);
+            !value.is_empty()
+                && devices().take(index).any(|(_, device)| str_field(device, field) == value)
         };
-        let mut say = |field: &str, value: &str, wrong: bool, why: &str| {
-            if wrong {
-                let path = format!("{}.volumeDevices[{place}].{field}", at());
-                errors.push(FieldError::invalid_text(path, value, why));
+        let mut report = |field: &str, value: &str, failed: bool, message: &str| {
+            if failed {
+                let path = format!("{}.volumeDevices[{index}].{field}", at());
+                errors.push(FieldError::invalid_text(path, value, message));
             }
         };
-        let volume = spec.volumes.iter().find(|own| own.name == name);
-        let is_disk =
-            |own: &Volume| own.persistent_volume_claim.is_some() || !own.ephemeral.is_none();
+        let volume = spec.volumes.iter().find(|volume| volume.name == name);
+        let is_claim = |volume: &Volume| {
+            volume.persistent_volume_claim.is_some() || !volume.ephemeral.is_none()
+        };
         let block =
             "can only use volume source type of PersistentVolumeClaim or Ephemeral for block mode";
-        let climbs = device_path.split('/').any(|step| step == "..");
+        let has_backstep = device_path.split('/').any(|step| step == "..");
         let mounts = &container.volume_mounts;
-        let named = mounts.iter().any(|own| own.name == name);
-        let placed = mounts.iter().any(|own| own.mount_path == device_path);
-        say("name", name, earlier("name"), "must be unique");
-        say("name", name, volume.is_some_and(|own| !is_disk(own)), block);
-        say("name", name, named, "must not already exist in volumeMounts");
-        say("devicePath", device_path, earlier("devicePath"), "must be unique");
-        say("devicePath", device_path, climbs, "can not contain backsteps ('..')");
-        let why = "must not already exist as a path in volumeMounts";
-        say("devicePath", device_path, placed && !device_path.is_empty(), why);
-        let path = |field: &str| format!("{}.volumeDevices[{place}].{field}", at());
+        let name_taken = mounts.iter().any(|mount| mount.name == name);
+        let path_taken = mounts.iter().any(|mount| mount.mount_path == device_path);
+        report("name", name, earlier("name"), "must be unique");
+        report("name", name, volume.is_some_and(|volume| !is_claim(volume)), block);
+        report("name", name, name_taken, "must not already exist in volumeMounts");
+        report("devicePath", device_path, earlier("devicePath"), "must be unique");
+        report("devicePath", device_path, has_backstep, "can not contain backsteps ('..')");
+        let message = "must not already exist as a path in volumeMounts";
+        report("devicePath", device_path, path_taken && !device_path.is_empty(), message);
+        let path = |field: &str| format!("{}.volumeDevices[{index}].{field}", at());
         if name.is_empty() {
             errors.push(FieldError::required(path("name"), ""));
         } else if volume.is_none() {
@@ -110,8 +113,8 @@ pub(super) fn check_devices(
             errors.push(FieldError::required(path("devicePath"), ""));
         }
     }
-    for (place, mount) in container.volume_mounts.iter().enumerate() {
-        for (field, value, other, why) in [
+    for (index, mount) in container.volume_mounts.iter().enumerate() {
+        for (field, value, other, message) in [
             ("name", &mount.name, "name", "must not already exist in volumeDevices"),
             (
                 "mountPath",
@@ -120,9 +123,11 @@ pub(super) fn check_devices(
                 "must not already exist as a path in volumeDevices",
             ),
         ] {
-            if !value.is_empty() && devices().any(|(_, own)| text(own, other) == value.as_str()) {
-                let path = format!("{}.volumeMounts[{place}].{field}", at());
-                errors.push(FieldError::invalid_text(path, value, why));
+            if !value.is_empty()
+                && devices().any(|(_, device)| str_field(device, other) == value.as_str())
+            {
+                let path = format!("{}.volumeMounts[{index}].{field}", at());
+                errors.push(FieldError::invalid_text(path, value, message));
             }
         }
     }

@@ -5,126 +5,129 @@
 
 use serde_json::Value;
 
-use crate::api::cel::dns1035_label_faults;
-use crate::api::name_syntax::{dns1123_subdomain_faults, is_dns1123_subdomain, is_port_number};
-use crate::api::{Kind, Object, Stored};
+use crate::api::cel::dns1035_label_errors;
+use crate::api::name_syntax::{dns1123_subdomain_errors, is_dns1123_subdomain, is_port_number};
+use crate::api::{Kind, Object, Unstructured};
 use crate::kernel::OrderedSet;
 
-use super::admission_policies::{Names, check_conditions};
-use super::field_rule_engine::Row;
-use super::field_rule_engine::Rule::{Fields, Optional, Unique, With};
-use super::object_meta::{no_path_segment, no_subdomain};
+use super::admission_policies::{PolicyEnvironment, check_conditions};
+use super::field_rule_engine::FieldRule::{Custom, Fields, Optional, Unique};
+use super::field_rule_engine::RuleRow;
+use super::object_meta::{check_dns_subdomain, check_path_segment};
 use super::pod::PORT_RANGE;
-use super::{FieldError, items, text};
+use super::{FieldError, indexed_items, str_field};
 
 pub(super) const FAILURE_POLICIES: [&str; 2] = ["Fail", "Ignore"];
 pub(super) const MATCH_POLICIES: [&str; 2] = ["Equivalent", "Exact"];
 const OPERATIONS: [&str; 5] = ["*", "CONNECT", "CREATE", "DELETE", "UPDATE"];
-/// Whoever is asked may not change anything elsewhere: he is asked for dry runs, too.
+/// Webhooks are also called for dry runs, which must have no side effects.
 const SIDE_EFFECTS: [&str; 2] = ["None", "NoneOnDryRun"];
 
-/// The rules of single fields of a configuration of webhooks.
-pub(super) const WEBHOOKS: &[Row] = &[
+/// The field rules of a webhook configuration.
+pub(super) const WEBHOOK_RULES: &[RuleRow] = &[
     ("webhooks[].admissionReviewVersions", &[Unique("")]),
-    ("webhooks[].admissionReviewVersions[]", &[With(check_version)]),
+    ("webhooks[].admissionReviewVersions[]", &[Custom(check_version)]),
 ];
 
-/// The same of a policy.
-pub(super) const POLICY: &[Row] = &[
-    ("spec.paramKind.apiVersion", &[Optional, With(check_group_version)]),
-    ("spec.paramKind.kind", &[Optional, With(check_kind)]),
-    ("spec.matchConstraints", &[With(check_matching), Fields(NAMED)]),
+/// The field rules of an admission policy.
+pub(super) const POLICY_RULES: &[RuleRow] = &[
+    ("spec.paramKind.apiVersion", &[Optional, Custom(check_group_version)]),
+    ("spec.paramKind.kind", &[Optional, Custom(check_kind)]),
+    ("spec.matchConstraints", &[Custom(check_match_resources), Fields(MATCH_RESOURCE_RULES)]),
     ("spec.auditAnnotations", &[Unique("key")]),
 ];
 
-/// The same of a policy's binding.
-pub(super) const BINDING: &[Row] =
-    &[("spec.matchResources", &[With(check_matching), Fields(NAMED)])];
+/// The field rules of an admission policy binding.
+pub(super) const BINDING_RULES: &[RuleRow] =
+    &[("spec.matchResources", &[Custom(check_match_resources), Fields(MATCH_RESOURCE_RULES)])];
 
-const NAMES: &[Row] =
-    &[("resourceNames", &[Unique("")]), ("resourceNames[]", &[With(check_segment)])];
-const NAMED: &[Row] =
-    &[("resourceRules[]", &[Fields(NAMES)]), ("excludeResourceRules[]", &[Fields(NAMES)])];
+const RESOURCE_NAME_RULES: &[RuleRow] =
+    &[("resourceNames", &[Unique("")]), ("resourceNames[]", &[Custom(check_resource_name)])];
+const MATCH_RESOURCE_RULES: &[RuleRow] = &[
+    ("resourceRules[]", &[Fields(RESOURCE_NAME_RULES)]),
+    ("excludeResourceRules[]", &[Fields(RESOURCE_NAME_RULES)]),
+];
 
-fn check_segment(name: &Value, path: &str, errors: &mut Vec<FieldError>) {
-    no_path_segment(path, name.as_str().unwrap_or_default(), errors);
+fn check_resource_name(name: &Value, path: &str, errors: &mut Vec<FieldError>) {
+    check_path_segment(path, name.as_str().unwrap_or_default(), errors);
 }
 
-fn check_matching(own: &Value, path: &str, errors: &mut Vec<FieldError>) {
-    check_word(own, "matchPolicy", &MATCH_POLICIES, path, errors);
+fn check_match_resources(resources: &Value, path: &str, errors: &mut Vec<FieldError>) {
+    check_enum(resources, "matchPolicy", &MATCH_POLICIES, path, errors);
     for field in ["resourceRules", "excludeResourceRules"] {
-        check_rules(own.get(field), &format!("{path}.{field}"), errors);
+        check_rules(resources.get(field), &format!("{path}.{field}"), errors);
     }
 }
 
 fn check_version(version: &Value, path: &str, errors: &mut Vec<FieldError>) {
-    let faults = dns1035_label_faults(version.as_str().unwrap_or_default());
-    errors.extend(faults.iter().map(|why| FieldError::invalid_json(path, version, why)));
+    let problems = dns1035_label_errors(version.as_str().unwrap_or_default());
+    errors.extend(problems.iter().map(|detail| FieldError::invalid_json(path, version, detail)));
 }
 
 fn check_kind(kind: &Value, path: &str, errors: &mut Vec<FieldError>) {
     check_version(&kind.as_str().unwrap_or_default().to_lowercase().into(), path, errors);
 }
 
-fn check_group_version(both: &Value, path: &str, errors: &mut Vec<FieldError>) {
-    let both = both.as_str().unwrap_or_default();
-    let (group, version) = both.split_once('/').unwrap_or(("", both));
+fn check_group_version(api_version: &Value, path: &str, errors: &mut Vec<FieldError>) {
+    let api_version = api_version.as_str().unwrap_or_default();
+    let (group, version) = api_version.split_once('/').unwrap_or(("", api_version));
     if !group.is_empty() {
-        no_subdomain(path, group, errors);
+        check_dns_subdomain(path, group, errors);
     }
     check_version(&version.into(), path, errors);
 }
 
-/// Checks port and path of the Service behind which a webhook listens.
+/// Validates the port and path of a webhook's Service reference.
 ///
 /// Source: kubernetes/apiserver:pkg/util/webhook/validation.go `ValidateWebhookService`.
 fn check_service(service: &Value, path: &str, errors: &mut Vec<FieldError>) {
-    if let Some(port) = service["port"].as_i64().filter(|own| !is_port_number(*own)) {
-        let why = format!("port is not valid: {PORT_RANGE}");
-        errors.push(FieldError::invalid(format!("{path}.port"), port.to_string(), &why));
+    if let Some(port) = service["port"].as_i64().filter(|port| !is_port_number(*port)) {
+        let detail = format!("port is not valid: {PORT_RANGE}");
+        errors.push(FieldError::invalid(format!("{path}.port"), port.to_string(), &detail));
     }
-    let own = text(service, "path");
-    let mut wrong =
-        |why: &str| errors.push(FieldError::invalid_text(format!("{path}.path"), own, why));
-    let steps = match own.strip_prefix('/') {
-        _ if ["", "/"].contains(&own) => return,
-        None => return wrong("must start with a '/'"),
-        Some(steps) => steps.strip_suffix('/').unwrap_or(steps),
+    let url_path = str_field(service, "path");
+    let mut invalid = |detail: &str| {
+        errors.push(FieldError::invalid_text(format!("{path}.path"), url_path, detail))
     };
-    for (place, step) in steps.split('/').enumerate() {
-        if step.is_empty() {
-            wrong(&format!("segment[{place}] may not be empty"));
+    let segments = match url_path.strip_prefix('/') {
+        _ if ["", "/"].contains(&url_path) => return,
+        None => return invalid("must start with a '/'"),
+        Some(segments) => segments.strip_suffix('/').unwrap_or(segments),
+    };
+    for (index, segment) in segments.split('/').enumerate() {
+        if segment.is_empty() {
+            invalid(&format!("segment[{index}] may not be empty"));
         } else {
-            let faults = dns1123_subdomain_faults(step);
-            faults.iter().for_each(|why| wrong(&format!("segment[{place}]: {why}")));
+            let problems = dns1123_subdomain_errors(segment);
+            problems.iter().for_each(|detail| invalid(&format!("segment[{index}]: {detail}")));
         }
     }
 }
 
-/// Checks a word that may be missing, but not empty.
-pub(super) fn check_word(
+/// Validates an enum field that may be absent but not empty.
+pub(super) fn check_enum(
     value: &Value,
     field: &str,
-    known: &[&str],
+    supported: &[&str],
     path: &str,
     errors: &mut Vec<FieldError>,
 ) {
-    let word = text(value, field);
-    if value.get(field).is_some() && !known.contains(&word) {
-        errors.push(FieldError::not_supported(format!("{path}.{field}"), word, known));
+    let actual = str_field(value, field);
+    if value.get(field).is_some() && !supported.contains(&actual) {
+        errors.push(FieldError::not_supported(format!("{path}.{field}"), actual, supported));
     }
 }
 
-/// How names end that are kept for objects from the API server's own files.
-const RESERVED: &str = ".static.k8s.io";
+/// The name suffix that is reserved for the API server's static manifests.
+const RESERVED_SUFFIX: &str = ".static.k8s.io";
 
 /// Checks the name of a new webhook configuration or admission policy.
 ///
 /// Simplified: before 1.37 the API server only warned of such a name.
 /// Source: kubernetes/kubernetes:pkg/apis/admissionregistration/validation/static_suffix.go
 /// `ValidateStaticSuffix`, pkg/features/kube_features.go `ManifestBasedAdmissionControlConfig`.
-pub(super) fn check_reserved(object: &Object, errors: &mut Vec<FieldError>) {
-    let decides = matches!(
+pub(super) fn check_reserved_name(object: &Object, errors: &mut Vec<FieldError>) {
+    let is_admission_kind = matches!(
         object.kind(),
         Kind::MutatingAdmissionPolicy
             | Kind::MutatingAdmissionPolicyBinding
@@ -134,39 +137,42 @@ pub(super) fn check_reserved(object: &Object, errors: &mut Vec<FieldError>) {
             | Kind::ValidatingWebhookConfiguration
     );
     let name = &object.meta().name;
-    if decides && name.ends_with(RESERVED) {
-        let why = "names ending with \".static.k8s.io\" are reserved for static manifest-based configurations and cannot be managed via the API";
-        errors.push(FieldError::invalid_text("metadata.name", name, why));
+    if is_admission_kind && name.ends_with(RESERVED_SUFFIX) {
+        let detail = "names ending with \".static.k8s.io\" are reserved for static manifest-based configurations and cannot be managed via the API";
+        errors.push(FieldError::invalid_text("metadata.name", name, detail));
     }
 }
 
-/// Checks the webhooks of a configuration.
-pub(super) fn check_webhooks(own: &Stored, errors: &mut Vec<FieldError>) {
+pub(super) fn check_webhooks(config: &Unstructured, errors: &mut Vec<FieldError>) {
     let mut names = OrderedSet::new();
-    for (place, hook) in items(own.at("/webhooks")) {
-        let path = format!("webhooks[{place}]");
+    for (index, hook) in indexed_items(config.at("/webhooks")) {
+        let path = format!("webhooks[{index}]");
         let at = |field: &str| format!("{path}.{field}");
-        check_name(text(hook, "name"), at("name"), errors);
+        check_name(str_field(hook, "name"), at("name"), errors);
         check_rules(hook.get("rules"), &at("rules"), errors);
-        check_word(hook, "failurePolicy", &FAILURE_POLICIES, &path, errors);
-        check_word(hook, "matchPolicy", &MATCH_POLICIES, &path, errors);
-        if text(hook, "sideEffects").is_empty() {
-            let why = format!("must specify one of {}", SIDE_EFFECTS.join(", "));
-            errors.push(FieldError::required(at("sideEffects"), &why));
+        check_enum(hook, "failurePolicy", &FAILURE_POLICIES, &path, errors);
+        check_enum(hook, "matchPolicy", &MATCH_POLICIES, &path, errors);
+        if str_field(hook, "sideEffects").is_empty() {
+            let detail = format!("must specify one of {}", SIDE_EFFECTS.join(", "));
+            errors.push(FieldError::required(at("sideEffects"), &detail));
         } else {
-            check_word(hook, "sideEffects", &SIDE_EFFECTS, &path, errors);
+            check_enum(hook, "sideEffects", &SIDE_EFFECTS, &path, errors);
         }
         let seconds = hook.get("timeoutSeconds").and_then(Value::as_i64);
-        if let Some(seconds) = seconds.filter(|own| !(1..=30).contains(own)) {
-            let why = "the timeout value must be between 1 and 30 seconds";
-            errors.push(FieldError::invalid(at("timeoutSeconds"), seconds.to_string(), why));
+        if let Some(seconds) = seconds.filter(|seconds| !(1..=30).contains(seconds)) {
+            let detail = "the timeout value must be between 1 and 30 seconds";
+            errors.push(FieldError::invalid(at("timeoutSeconds"), seconds.to_string(), detail));
         }
-        check_word(hook, "reinvocationPolicy", &["IfNeeded", "Never"], &path, errors);
-        check_client(hook.get("clientConfig").unwrap_or(&Value::Null), &at("clientConfig"), errors);
-        check_versions(hook, &at("admissionReviewVersions"), errors);
-        check_conditions(hook, &Names::default(), &path, errors);
-        if !text(hook, "name").is_empty() && !names.insert(text(hook, "name")) {
-            errors.push(FieldError::duplicate(at("name"), text(hook, "name")));
+        check_enum(hook, "reinvocationPolicy", &["IfNeeded", "Never"], &path, errors);
+        check_client_config(
+            hook.get("clientConfig").unwrap_or(&Value::Null),
+            &at("clientConfig"),
+            errors,
+        );
+        check_review_versions(hook, &at("admissionReviewVersions"), errors);
+        check_conditions(hook, &PolicyEnvironment::default(), &path, errors);
+        if !str_field(hook, "name").is_empty() && !names.insert(str_field(hook, "name")) {
+            errors.push(FieldError::duplicate(at("name"), str_field(hook, "name")));
         }
     }
 }
@@ -176,27 +182,27 @@ fn check_name(name: &str, path: String, errors: &mut Vec<FieldError>) {
     if name.is_empty() {
         errors.push(FieldError::required(path, ""));
     } else if !is_dns1123_subdomain(name) {
-        no_subdomain(path, name, errors);
+        check_dns_subdomain(path, name, errors);
     } else if name.split('.').count() < 3 {
-        let why = "should be a domain with at least three segments separated by dots";
-        errors.push(FieldError::invalid_text(path, name, why));
+        let detail = "should be a domain with at least three segments separated by dots";
+        errors.push(FieldError::invalid_text(path, name, detail));
     }
 }
 
-/// Checks where a webhook is reached.
+/// Validates a webhook's URL or Service reference.
 ///
 /// Source: kubernetes/apiserver:pkg/util/webhook/validation.go.
-pub(crate) fn check_client(client: &Value, path: &str, errors: &mut Vec<FieldError>) {
+pub(crate) fn check_client_config(client: &Value, path: &str, errors: &mut Vec<FieldError>) {
     let url = client.get("url").and_then(Value::as_str);
-    let service = client.get("service").filter(|own| !own.is_null());
+    let service = client.get("service").filter(|service| !service.is_null());
     if url.is_some() == service.is_some() {
-        let why = "exactly one of url or service is required";
-        return errors.push(FieldError::required(path, why));
+        let detail = "exactly one of url or service is required";
+        return errors.push(FieldError::required(path, detail));
     }
     for field in ["name", "namespace"] {
-        if service.is_some_and(|own| text(own, field).is_empty()) {
-            let why = format!("service {field} is required");
-            errors.push(FieldError::required(format!("{path}.service.{field}"), &why));
+        if service.is_some_and(|service| str_field(service, field).is_empty()) {
+            let detail = format!("service {field} is required");
+            errors.push(FieldError::required(format!("{path}.service.{field}"), &detail));
         }
     }
     if let Some(service) = service {
@@ -205,46 +211,47 @@ pub(crate) fn check_client(client: &Value, path: &str, errors: &mut Vec<FieldErr
     let Some(url) = url else { return };
     let (scheme, rest) = url.split_once("://").unwrap_or(("", ""));
     let host = rest.split(['/', '?', '#']).next().unwrap_or("");
-    let mut wrong = |value: &str, why: &str| {
-        errors.push(FieldError::invalid_text(format!("{path}.url"), value, why));
+    let mut invalid = |value: &str, detail: &str| {
+        errors.push(FieldError::invalid_text(format!("{path}.url"), value, detail));
     };
     if scheme != "https" {
-        let why = "'https' is the only allowed URL scheme; desired format: https://host[/path]";
-        wrong(scheme, why);
+        let detail = "'https' is the only allowed URL scheme; desired format: https://host[/path]";
+        invalid(scheme, detail);
     }
     if host.is_empty() {
-        wrong(host, "host must be provided; desired format: https://host[/path]");
+        invalid(host, "host must be provided; desired format: https://host[/path]");
     }
     if let Some((user, _)) = host.split_once('@') {
-        wrong(user, "user information is not permitted in the URL");
+        invalid(user, "user information is not permitted in the URL");
     }
     if let Some((_, fragment)) = rest.split_once('#') {
-        wrong(fragment, "fragments are not permitted in the URL");
+        invalid(fragment, "fragments are not permitted in the URL");
     }
     if let Some((_, query)) = rest.split_once('?') {
-        wrong(query, "query parameters are not permitted in the URL");
+        invalid(query, "query parameters are not permitted in the URL");
     }
 }
 
-/// Checks that the server and a webhook have a language in common.
-fn check_versions(hook: &Value, path: &str, errors: &mut Vec<FieldError>) {
-    let known = ["v1", "v1beta1"];
+/// Checks that the webhook accepts an AdmissionReview version that the server supports.
+fn check_review_versions(hook: &Value, path: &str, errors: &mut Vec<FieldError>) {
+    let supported = ["v1", "v1beta1"];
     let versions = hook.get("admissionReviewVersions");
-    let mut all = items(versions).map(|(_, own)| own.as_str().unwrap_or("")).peekable();
-    if all.peek().is_none() {
-        let why = format!("must specify one of {}", known.join(", "));
-        errors.push(FieldError::required(path, &why));
-    } else if !all.any(|own| known.contains(&own)) {
-        let why = format!("must include at least one of {}", known.join(", "));
-        let shown = versions.map(Value::to_string).unwrap_or_default();
-        errors.push(FieldError::invalid(path, shown, &why));
+    let mut names =
+        indexed_items(versions).map(|(_, version)| version.as_str().unwrap_or("")).peekable();
+    if names.peek().is_none() {
+        let detail = format!("must specify one of {}", supported.join(", "));
+        errors.push(FieldError::required(path, &detail));
+    } else if !names.any(|version| supported.contains(&version)) {
+        let detail = format!("must include at least one of {}", supported.join(", "));
+        let value = versions.map(Value::to_string).unwrap_or_default();
+        errors.push(FieldError::invalid(path, value, &detail));
     }
 }
 
-/// Checks which requests are meant.
+/// Validates the rules that select requests.
 pub(super) fn check_rules(rules: Option<&Value>, path: &str, errors: &mut Vec<FieldError>) {
-    for (place, rule) in items(rules) {
-        let path = format!("{path}[{place}]");
+    for (index, rule) in indexed_items(rules) {
+        let path = format!("{path}[{index}]");
         for (field, others) in [
             ("operations", "operations"),
             ("apiGroups", "API groups"),
@@ -253,31 +260,32 @@ pub(super) fn check_rules(rules: Option<&Value>, path: &str, errors: &mut Vec<Fi
         ] {
             let at = format!("{path}.{field}");
             let list = rule.get(field);
-            let words: Vec<&str> = items(list).map(|(_, own)| own.as_str().unwrap_or("")).collect();
-            // Of resources upstream looks only at the last one without a subresource.
-            let mut plain = words.iter().filter(|word| !word.contains('/'));
+            let values: Vec<&str> =
+                indexed_items(list).map(|(_, value)| value.as_str().unwrap_or("")).collect();
+            // For resources, upstream checks only the last entry without a subresource.
+            let mut top_level = values.iter().filter(|value| !value.contains('/'));
             let has_other = if field == "resources" {
-                plain.next_back().is_some_and(|word| *word != "*")
+                top_level.next_back().is_some_and(|value| *value != "*")
             } else {
-                words.len() > 1
+                values.len() > 1
             };
-            if words.is_empty() {
+            if values.is_empty() {
                 errors.push(FieldError::required(at.clone(), ""));
-            } else if words.contains(&"*") && has_other {
-                let why = format!("if '*' is present, must not specify other {others}");
-                let shown = list.map(Value::to_string).unwrap_or_default();
-                errors.push(FieldError::invalid(at.clone(), shown, &why));
+            } else if values.contains(&"*") && has_other {
+                let detail = format!("if '*' is present, must not specify other {others}");
+                let value = list.map(Value::to_string).unwrap_or_default();
+                errors.push(FieldError::invalid(at.clone(), value, &detail));
             }
-            for (number, word) in words.iter().enumerate() {
-                if field == "operations" && !OPERATIONS.contains(word) {
+            for (number, value) in values.iter().enumerate() {
+                if field == "operations" && !OPERATIONS.contains(value) {
                     let at = format!("{at}[{number}]");
-                    errors.push(FieldError::not_supported(at, word, &OPERATIONS));
-                } else if word.is_empty() && field != "apiGroups" {
+                    errors.push(FieldError::not_supported(at, value, &OPERATIONS));
+                } else if value.is_empty() && field != "apiGroups" {
                     errors.push(FieldError::required(format!("{at}[{number}]"), ""));
                 }
             }
         }
-        check_word(rule, "scope", &["*", "Cluster", "Namespaced"], &path, errors);
+        check_enum(rule, "scope", &["*", "Cluster", "Namespaced"], &path, errors);
     }
 }
 
@@ -285,16 +293,18 @@ pub(super) fn check_rules(rules: Option<&Value>, path: &str, errors: &mut Vec<Fi
 mod tests {
     use serde_json::{Value, json};
 
-    use crate::api::validation::{create, said, update};
+    use crate::api::validation::{create_errors, validate_create, validate_update};
     use crate::api::{Kind, Object};
 
     #[test]
-    fn some_names_are_for_files_of_the_api_server() {
+    fn static_manifest_suffix_is_rejected_on_create() {
         let named = |kind: Kind, name: &str| {
             Object::from_json(kind, json!({"metadata": {"name": name}})).expect("an object")
         };
         let is_reserved = |errors: Vec<super::FieldError>| {
-            errors.iter().any(|own| own.to_string().contains("are reserved for static manifest"))
+            errors
+                .iter()
+                .any(|error| error.to_string().contains("are reserved for static manifest"))
         };
         for kind in [
             Kind::MutatingAdmissionPolicy,
@@ -305,15 +315,15 @@ mod tests {
             Kind::ValidatingWebhookConfiguration,
         ] {
             let reserved = named(kind, "a.static.k8s.io");
-            assert!(is_reserved(create(&reserved)), "{kind}");
-            assert!(!is_reserved(update(&reserved, &reserved)), "{kind}");
-            assert!(!is_reserved(create(&named(kind, "static.k8s.io.a"))), "{kind}");
+            assert!(is_reserved(validate_create(&reserved)), "{kind}");
+            assert!(!is_reserved(validate_update(&reserved, &reserved)), "{kind}");
+            assert!(!is_reserved(validate_create(&named(kind, "static.k8s.io.a"))), "{kind}");
         }
-        assert!(!is_reserved(create(&named(Kind::ConfigMap, "a.static.k8s.io"))));
+        assert!(!is_reserved(validate_create(&named(Kind::ConfigMap, "a.static.k8s.io"))));
     }
 
     #[test]
-    fn a_webhook_says_who_is_asked_and_what_for() {
+    fn invalid_webhook_fields_are_rejected() {
         let hook = |changes: &[(&str, Value)]| {
             let mut hook = json!({"name": "a.b.c", "sideEffects": "None",
                 "admissionReviewVersions": ["v1"], "clientConfig": {"url": "https://a/b"},
@@ -322,10 +332,10 @@ mod tests {
             for (field, value) in changes {
                 hook[field] = value.clone();
             }
-            said(Kind::ValidatingWebhookConfiguration, json!({"webhooks": [hook]}))
+            create_errors(Kind::ValidatingWebhookConfiguration, json!({"webhooks": [hook]}))
         };
         assert_eq!(hook(&[]), [""; 0]);
-        for (field, value, wanted) in [
+        for (field, value, expected) in [
             (
                 "name",
                 json!("hook"),
@@ -360,7 +370,7 @@ mod tests {
             ),
         ] {
             let errors = hook(&[(field, value)]);
-            assert!(errors.len() == 1 && errors[0].contains(wanted), "{field}: {errors:?}");
+            assert!(errors.len() == 1 && errors[0].contains(expected), "{field}: {errors:?}");
         }
     }
 }

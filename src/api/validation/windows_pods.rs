@@ -6,17 +6,17 @@
 use serde_json::Value;
 
 use crate::api::PodSpec;
-use crate::api::name_syntax::{dns1123_subdomain_faults, is_dns1123_label};
+use crate::api::name_syntax::{dns1123_subdomain_errors, is_dns1123_label};
 
-use super::{FieldError, items, text};
+use super::{FieldError, indexed_items, str_field};
 
-/// Longest description of a group's account \[KiB\].
-const ACCOUNT_KIB_MAX: usize = 64;
-const DOMAIN_LENGTH_END: usize = 256;
+/// The maximum size of a GMSA credential spec.
+const MAX_GMSA_SPEC_KIB: usize = 64;
+const DOMAIN_LENGTH_LIMIT: usize = 256;
 const USER_LENGTH_MAX: usize = 104;
 const NETBIOS_LENGTH_MAX: usize = 15;
-/// What a pod of Windows has no use for, in its own context and next to it.
-const OF_LINUX_PODS: [&str; 15] = [
+/// The pod fields that a Windows pod must not set.
+const LINUX_ONLY_POD_FIELDS: [&str; 15] = [
     "securityContext.appArmorProfile",
     "securityContext.seLinuxOptions",
     "hostUsers",
@@ -33,8 +33,8 @@ const OF_LINUX_PODS: [&str; 15] = [
     "securityContext.supplementalGroupsPolicy",
     "securityContext.seLinuxChangePolicy",
 ];
-/// And in those of its containers.
-const OF_LINUX_CONTAINERS: [&str; 10] = [
+/// The container security context fields that a Windows pod must not set.
+const LINUX_ONLY_CONTAINER_FIELDS: [&str; 10] = [
     "appArmorProfile",
     "seLinuxOptions",
     "seccompProfile",
@@ -47,42 +47,42 @@ const OF_LINUX_CONTAINERS: [&str; 10] = [
     "runAsGroup",
 ];
 
-/// Checks that a pod says only what its system understands.
-pub(super) fn check_system(spec: &PodSpec, path: &str, errors: &mut Vec<FieldError>) {
+/// Checks that a pod sets only the fields that its OS supports.
+pub(super) fn check_os(spec: &PodSpec, path: &str, errors: &mut Vec<FieldError>) {
     if spec.rest.is_empty() {
         return;
     }
-    let own = spec.rest.get("securityContext");
+    let context = spec.rest.get("securityContext");
     let mut contexts = Vec::new();
     for list in ["initContainers", "containers"] {
-        for (place, container) in items(spec.rest.get(list)) {
+        for (index, container) in indexed_items(spec.rest.get(list)) {
             if let Some(context) = container.get("securityContext") {
-                contexts.push((format!("{path}.{list}[{place}].securityContext"), context));
+                contexts.push((format!("{path}.{list}[{index}].securityContext"), context));
             }
         }
     }
-    let of_pod = own.map(|own| (format!("{path}.securityContext"), own));
-    for (path, context) in of_pod.iter().chain(&contexts) {
+    let pod_context = context.map(|context| (format!("{path}.securityContext"), context));
+    for (path, context) in pod_context.iter().chain(&contexts) {
         if let Some(options) = context.get("windowsOptions") {
-            check_options(options, &format!("{path}.windowsOptions"), errors);
+            check_windows_options(options, &format!("{path}.windowsOptions"), errors);
         }
     }
     check_host_process(spec, &contexts, path, errors);
-    let Some(system) = spec.rest.get("os") else { return };
-    match text(system, "name") {
+    let Some(os) = spec.rest.get("os") else { return };
+    match str_field(os, "name") {
         "" => errors.push(FieldError::required(format!("{path}.os.name"), "")),
         "linux" => {
-            for (path, context) in of_pod.iter().chain(&contexts) {
+            for (path, context) in pod_context.iter().chain(&contexts) {
                 if context.get("windowsOptions").is_some() {
-                    let why = "windows options cannot be set for a linux pod";
-                    errors.push(FieldError::forbidden(format!("{path}.windowsOptions"), why));
+                    let detail = "windows options cannot be set for a linux pod";
+                    errors.push(FieldError::forbidden(format!("{path}.windowsOptions"), detail));
                 }
             }
         }
         "windows" => check_windows(spec, &contexts, path, errors),
         other => {
-            let known = ["linux", "windows"];
-            errors.push(FieldError::not_supported(format!("{path}.os"), other, &known));
+            let supported = ["linux", "windows"];
+            errors.push(FieldError::not_supported(format!("{path}.os"), other, &supported));
         }
     }
 }
@@ -93,94 +93,97 @@ fn check_windows(
     path: &str,
     errors: &mut Vec<FieldError>,
 ) {
-    let why = "cannot be set for a windows pod";
-    for field in OF_LINUX_PODS {
+    let detail = "cannot be set for a windows pod";
+    for field in LINUX_ONLY_POD_FIELDS {
         let value = spec.rest.at(&format!("/{}", field.replace('.', "/")));
-        let says = match field {
+        let is_set = match field {
             "hostPID" | "hostIPC" => value == Some(&true.into()),
-            "securityContext.sysctls" => items(value).next().is_some(),
-            _ => value.is_some_and(|own| !own.is_null()),
+            "securityContext.sysctls" => indexed_items(value).next().is_some(),
+            _ => value.is_some_and(|value| !value.is_null()),
         };
-        if says {
-            errors.push(FieldError::forbidden(format!("{path}.{field}"), why));
+        if is_set {
+            errors.push(FieldError::forbidden(format!("{path}.{field}"), detail));
         }
     }
     for (path, context) in contexts {
-        let there = |field: &&str| context.get(field).is_some_and(|own| !own.is_null());
-        for field in OF_LINUX_CONTAINERS.iter().filter(|field| there(field)) {
-            errors.push(FieldError::forbidden(format!("{path}.{field}"), why));
+        let is_set = |field: &&str| context.get(field).is_some_and(|value| !value.is_null());
+        for field in LINUX_ONLY_CONTAINER_FIELDS.iter().filter(|field| is_set(field)) {
+            errors.push(FieldError::forbidden(format!("{path}.{field}"), detail));
         }
     }
 }
 
-/// Containers that are plain processes of the machine are so together.
+/// Either all containers of a pod are HostProcess containers, or none is.
 fn check_host_process(
     spec: &PodSpec,
     contexts: &[(String, &Value)],
     path: &str,
     errors: &mut Vec<FieldError>,
 ) {
-    let says =
+    let host_process =
         |context: &Value| context.pointer("/windowsOptions/hostProcess").and_then(Value::as_bool);
-    let all = spec.rest.get("securityContext").and_then(says);
-    let own: Vec<_> =
-        contexts.iter().filter_map(|(path, context)| Some((path, says(context)?))).collect();
-    for (path, is) in &own {
-        if let Some(all) = all.filter(|all| all != is) {
-            let why =
-                format!("pod hostProcess value must be identical if both are specified, was {all}");
+    let pod_value = spec.rest.get("securityContext").and_then(host_process);
+    let explicit: Vec<_> = contexts
+        .iter()
+        .filter_map(|(path, context)| Some((path, host_process(context)?)))
+        .collect();
+    for (path, enabled) in &explicit {
+        if let Some(pod_value) = pod_value.filter(|pod_value| pod_value != enabled) {
+            let detail = format!(
+                "pod hostProcess value must be identical if both are specified, was {pod_value}"
+            );
             let path = format!("{path}.windowsOptions.hostProcess");
-            errors.push(FieldError::invalid(path, is.to_string(), &why));
+            errors.push(FieldError::invalid(path, enabled.to_string(), &detail));
         }
     }
     let containers = spec.containers.len() + spec.init_containers.len();
-    let inherit = if all == Some(true) { containers - own.len() } else { 0 };
-    let count = own.iter().filter(|(_, is)| *is).count() + inherit;
+    let inherited = if pod_value == Some(true) { containers - explicit.len() } else { 0 };
+    let count = explicit.iter().filter(|(_, enabled)| *enabled).count() + inherited;
     if count == 0 {
         return;
     }
     if count != containers {
-        let why = "If pod contains any hostProcess containers then all containers must be HostProcess containers";
-        errors.push(FieldError::invalid_text(path, "", why));
+        let detail = "If pod contains any hostProcess containers then all containers must be HostProcess containers";
+        errors.push(FieldError::invalid_text(path, "", detail));
     }
     if !spec.host_network {
-        let why = "hostNetwork must be true if pod contains any hostProcess containers";
-        errors.push(FieldError::invalid(format!("{path}.hostNetwork"), "false", why));
+        let detail = "hostNetwork must be true if pod contains any hostProcess containers";
+        errors.push(FieldError::invalid(format!("{path}.hostNetwork"), "false", detail));
     }
 }
 
-fn check_options(options: &Value, path: &str, errors: &mut Vec<FieldError>) {
-    let given = |field: &str| options.get(field).and_then(Value::as_str);
-    let mut say = |field: &str, value: &str, why: &str| {
-        errors.push(FieldError::invalid_text(format!("{path}.{field}"), value, why));
+fn check_windows_options(options: &Value, path: &str, errors: &mut Vec<FieldError>) {
+    let get_str = |field: &str| options.get(field).and_then(Value::as_str);
+    let mut invalid = |field: &str, value: &str, detail: &str| {
+        errors.push(FieldError::invalid_text(format!("{path}.{field}"), value, detail));
     };
-    if let Some(name) = given("gmsaCredentialSpecName") {
-        for fault in dns1123_subdomain_faults(name) {
-            say("gmsaCredentialSpecName", name, &fault);
+    if let Some(name) = get_str("gmsaCredentialSpecName") {
+        for problem in dns1123_subdomain_errors(name) {
+            invalid("gmsaCredentialSpecName", name, &problem);
         }
     }
-    match given("gmsaCredentialSpec") {
+    match get_str("gmsaCredentialSpec") {
         Some("") => {
-            say("gmsaCredentialSpec", "", "gmsaCredentialSpec cannot be an empty string");
+            invalid("gmsaCredentialSpec", "", "gmsaCredentialSpec cannot be an empty string");
         }
-        Some(account) if account.len() > ACCOUNT_KIB_MAX * 1024 => {
-            let why = format!("gmsaCredentialSpec size must be under {ACCOUNT_KIB_MAX} KiB");
-            say("gmsaCredentialSpec", account, &why);
+        Some(account) if account.len() > MAX_GMSA_SPEC_KIB * 1024 => {
+            let detail = format!("gmsaCredentialSpec size must be under {MAX_GMSA_SPEC_KIB} KiB");
+            invalid("gmsaCredentialSpec", account, &detail);
         }
         _ => {}
     }
-    if let Some(name) = given("runAsUserName") {
-        for fault in user_faults(name) {
-            say("runAsUserName", name, &format!("runAsUserName{fault}"));
+    if let Some(name) = get_str("runAsUserName") {
+        for problem in user_name_errors(name) {
+            invalid("runAsUserName", name, &format!("runAsUserName{problem}"));
         }
     }
 }
 
-/// What is wrong with the name of a user: `DOMAIN\user` or `user`.
-fn user_faults(name: &str) -> Vec<String> {
+/// Validates a user name of the form `DOMAIN\user` or `user`.
+fn user_name_errors(name: &str) -> Vec<String> {
     let (domain, user) = match name.split_once('\\') {
         _ if name.is_empty() => return vec![" cannot be an empty string".into()],
-        _ if name.contains(|letter: char| letter.is_ascii_control()) => {
+        _ if name.contains(|ch: char| ch.is_ascii_control()) => {
             return vec![" cannot contain control characters".into()];
         }
         Some((_, user)) if user.contains('\\') => {
@@ -196,13 +199,13 @@ fn user_faults(name: &str) -> Vec<String> {
     };
     let is_dns =
         |domain: &str| domain.split('.').all(|part| is_dns1123_label(&part.to_ascii_lowercase()));
-    let faults = [
+    let problems = [
         (
-            domain.is_some_and(|own| own.len() >= DOMAIN_LENGTH_END),
-            format!("'s Domain length must be under {DOMAIN_LENGTH_END} characters"),
+            domain.is_some_and(|domain| domain.len() >= DOMAIN_LENGTH_LIMIT),
+            format!("'s Domain length must be under {DOMAIN_LENGTH_LIMIT} characters"),
         ),
         (
-            domain.is_some_and(|own| !is_netbios(own) && !is_dns(own)),
+            domain.is_some_and(|domain| !is_netbios(domain) && !is_dns(domain)),
             "'s Domain doesn't match the NetBios nor the DNS format".into(),
         ),
         (user.is_empty(), "'s User cannot be empty".into()),
@@ -211,15 +214,15 @@ fn user_faults(name: &str) -> Vec<String> {
             format!("'s User length must not be longer than {USER_LENGTH_MAX} characters"),
         ),
         (
-            !user.is_empty() && user.chars().all(|letter| ['.', ' '].contains(&letter)),
+            !user.is_empty() && user.chars().all(|ch| ['.', ' '].contains(&ch)),
             "'s User cannot contain only periods or spaces".into(),
         ),
         (
-            user.contains(|letter| "\"/\\:;|=,+*?<>@[]".contains(letter)),
+            user.contains(|ch| "\"/\\:;|=,+*?<>@[]".contains(ch)),
             "'s User cannot contain the following characters: \"/\\:;|=,+*?<>@[]".into(),
         ),
     ];
-    faults.into_iter().filter(|(wrong, _)| *wrong).map(|(_, why)| why).collect()
+    problems.into_iter().filter(|(failed, _)| *failed).map(|(_, detail)| detail).collect()
 }
 
 #[cfg(test)]
@@ -227,11 +230,11 @@ mod tests {
     use super::*;
 
     #[test]
-    fn users_of_windows_have_a_domain_or_none() {
+    fn windows_user_name_may_have_a_domain() {
         for name in ["bob", "DOMAIN\\bob", "my.domain.example\\bob", "mr. bob"] {
-            assert_eq!(user_faults(name), [""; 0], "{name}");
+            assert_eq!(user_name_errors(name), [""; 0], "{name}");
         }
-        for (name, fault) in [
+        for (name, problem) in [
             ("", "an empty string"),
             ("a\\b\\c", "more than one backslash"),
             ("\\bob", "nor the DNS format"),
@@ -239,8 +242,8 @@ mod tests {
             ("...", "only periods or spaces"),
             ("bo:b", "the following characters"),
         ] {
-            let faults = user_faults(name);
-            assert!(faults.len() == 1 && faults[0].contains(fault), "{name}: {faults:?}");
+            let problems = user_name_errors(name);
+            assert!(problems.len() == 1 && problems[0].contains(problem), "{name}: {problems:?}");
         }
     }
 }

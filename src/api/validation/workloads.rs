@@ -13,37 +13,35 @@ use crate::api::{Deployment, IntOrString, LabelSelector, PodTemplateSpec, Replic
 use super::object_meta::{check_annotations, check_labels};
 pub(crate) use super::pod::check_spec;
 use super::selector;
-use super::{FieldError, not_negative};
+use super::{FieldError, check_non_negative};
 
-/// Checks a Deployment.
 pub(crate) fn check_deployment(deployment: &Deployment, errors: &mut Vec<FieldError>) {
     let spec = &deployment.spec;
-    not_negative(spec.replicas, "spec.replicas", errors);
+    check_non_negative(spec.replicas, "spec.replicas", errors);
     check_selector(&spec.selector, "deployment", errors);
     check_template(&spec.selector, &spec.template, errors);
     check_strategy(&spec.strategy, errors);
-    not_negative(spec.min_ready_seconds, "spec.minReadySeconds", errors);
-    not_negative(spec.revision_history_limit, "spec.revisionHistoryLimit", errors);
+    check_non_negative(spec.min_ready_seconds, "spec.minReadySeconds", errors);
+    check_non_negative(spec.revision_history_limit, "spec.revisionHistoryLimit", errors);
     if spec.progress_deadline_seconds <= spec.min_ready_seconds {
         let value = spec.progress_deadline_seconds.to_string();
-        let why = "must be greater than minReadySeconds";
-        errors.push(FieldError::invalid("spec.progressDeadlineSeconds", value, why));
+        let detail = "must be greater than minReadySeconds";
+        errors.push(FieldError::invalid("spec.progressDeadlineSeconds", value, detail));
     }
 }
 
-/// Checks a ReplicaSet.
 pub(crate) fn check_replica_set(set: &ReplicaSet, errors: &mut Vec<FieldError>) {
     let spec = &set.spec;
-    not_negative(spec.replicas, "spec.replicas", errors);
-    not_negative(spec.min_ready_seconds, "spec.minReadySeconds", errors);
+    check_non_negative(spec.replicas, "spec.replicas", errors);
+    check_non_negative(spec.min_ready_seconds, "spec.minReadySeconds", errors);
     check_selector(&spec.selector, "deployment", errors);
     check_template(&spec.selector, &spec.template, errors);
 }
 
 pub(crate) fn check_selector(selector: &LabelSelector, owner: &str, errors: &mut Vec<FieldError>) {
     if selector.is_empty() {
-        let why = format!("empty selector is invalid for {owner}");
-        errors.push(FieldError::invalid_json("spec.selector", selector, &why));
+        let detail = format!("empty selector is invalid for {owner}");
+        errors.push(FieldError::invalid_json("spec.selector", selector, &detail));
     }
     selector::check_selector(selector, "spec.selector", errors);
 }
@@ -55,10 +53,10 @@ fn check_template(
 ) {
     check_template_meta(selector, template, errors);
     check_spec(&template.spec, "spec.template.spec", errors);
-    check_runs_on(template, "ReplicaSet", errors);
+    check_long_running(template, "ReplicaSet", errors);
 }
 
-/// Labels and annotations of a template.
+/// Validates a template's labels and annotations, and that it has no ephemeral containers.
 pub(crate) fn check_template_meta(
     selector: &LabelSelector,
     template: &PodTemplateSpec,
@@ -67,22 +65,26 @@ pub(crate) fn check_template_meta(
     let labels = &template.metadata.labels;
     if !selector.is_empty() && !selector.matches(labels) {
         let path = "spec.template.metadata.labels";
-        let why = "`selector` does not match template `labels`";
-        errors.push(FieldError::invalid_json(path, labels, why));
+        let detail = "`selector` does not match template `labels`";
+        errors.push(FieldError::invalid_json(path, labels, detail));
     }
-    let debuggers = template.spec.rest.get("ephemeralContainers").and_then(Value::as_array);
-    if debuggers.is_some_and(|all| !all.is_empty()) {
+    let ephemeral = template.spec.rest.get("ephemeralContainers").and_then(Value::as_array);
+    if ephemeral.is_some_and(|list| !list.is_empty()) {
         let path = "spec.template.spec.ephemeralContainers";
-        let why = "ephemeral containers not allowed in pod template";
-        errors.push(FieldError::forbidden(path, why));
+        let detail = "ephemeral containers not allowed in pod template";
+        errors.push(FieldError::forbidden(path, detail));
     }
     check_labels(labels, "spec.template.labels", errors);
     let path = "spec.template.annotations";
     check_annotations(&template.metadata.annotations, path, errors);
 }
 
-/// Workloads that run on and on make no pods that end.
-pub(crate) fn check_runs_on(template: &PodTemplateSpec, owner: &str, errors: &mut Vec<FieldError>) {
+/// Long-running workloads require `restartPolicy: Always` and no active deadline.
+pub(crate) fn check_long_running(
+    template: &PodTemplateSpec,
+    owner: &str,
+    errors: &mut Vec<FieldError>,
+) {
     let path = "spec.template.spec.restartPolicy";
     match template.spec.restart_policy {
         RestartPolicy::Always => {}
@@ -92,9 +94,9 @@ pub(crate) fn check_runs_on(template: &PodTemplateSpec, owner: &str, errors: &mu
         RestartPolicy::Never => errors.push(FieldError::not_supported(path, "Never", &["Always"])),
     }
     if template.spec.active_deadline_seconds.is_some() {
-        let why = format!("activeDeadlineSeconds in {owner} is not Supported");
+        let detail = format!("activeDeadlineSeconds in {owner} is not Supported");
         let path = "spec.template.spec.activeDeadlineSeconds";
-        errors.push(FieldError::forbidden(path, &why));
+        errors.push(FieldError::forbidden(path, &detail));
     }
 }
 
@@ -102,8 +104,8 @@ fn check_strategy(strategy: &DeploymentStrategy, errors: &mut Vec<FieldError>) {
     let path = "spec.strategy.rollingUpdate";
     match (strategy.kind, &strategy.rolling_update) {
         (StrategyType::Recreate, Some(_)) => {
-            let why = "may not be specified when strategy `type` is 'Recreate'";
-            errors.push(FieldError::forbidden(path, why));
+            let detail = "may not be specified when strategy `type` is 'Recreate'";
+            errors.push(FieldError::forbidden(path, detail));
         }
         (StrategyType::RollingUpdate, None) => {
             errors.push(FieldError::required(path, "this should be defaulted and never be nil"));
@@ -111,54 +113,54 @@ fn check_strategy(strategy: &DeploymentStrategy, errors: &mut Vec<FieldError>) {
         (StrategyType::Recreate, None) => {}
         (StrategyType::RollingUpdate, Some(update)) => {
             let unavailable = format!("{path}.maxUnavailable");
-            check_part(&update.max_unavailable, &unavailable, errors);
-            check_part(&update.max_surge, &format!("{path}.maxSurge"), errors);
+            check_int_or_percent(&update.max_unavailable, &unavailable, errors);
+            check_int_or_percent(&update.max_surge, &format!("{path}.maxSurge"), errors);
             if is_zero(&update.max_unavailable) && is_zero(&update.max_surge) {
-                let why = "may not be 0 when `maxSurge` is 0";
+                let detail = "may not be 0 when `maxSurge` is 0";
                 let value = &update.max_unavailable;
-                errors.push(FieldError::invalid_json(&unavailable, value, why));
+                errors.push(FieldError::invalid_json(&unavailable, value, detail));
             }
-            check_percent(&update.max_unavailable, &unavailable, errors);
+            check_max_100_percent(&update.max_unavailable, &unavailable, errors);
         }
     }
 }
 
-/// Nothing has more than all its pods. Source: as above, `IsNotMoreThan100Percent`.
-pub(crate) fn check_percent(part: &IntOrString, path: &str, errors: &mut Vec<FieldError>) {
-    let is_percent = matches!(part, IntOrString::String(_));
-    if is_percent && part.scaled(100, false).is_ok_and(|part| part > 100) {
-        errors.push(FieldError::invalid_json(path, part, "must not be greater than 100%"));
+/// Source: as above, `IsNotMoreThan100Percent`.
+pub(crate) fn check_max_100_percent(value: &IntOrString, path: &str, errors: &mut Vec<FieldError>) {
+    let is_percent = matches!(value, IntOrString::String(_));
+    if is_percent && value.scaled(100, false).is_ok_and(|value| value > 100) {
+        errors.push(FieldError::invalid_json(path, value, "must not be greater than 100%"));
     }
 }
 
-pub(crate) fn is_zero(part: &IntOrString) -> bool {
-    part.scaled(100, true) == Ok(0)
+pub(crate) fn is_zero(value: &IntOrString) -> bool {
+    value.scaled(100, true) == Ok(0)
 }
 
-pub(crate) fn check_part(part: &IntOrString, path: &str, errors: &mut Vec<FieldError>) {
-    match part {
-        IntOrString::Int(number) => not_negative(*number, path, errors),
+pub(crate) fn check_int_or_percent(value: &IntOrString, path: &str, errors: &mut Vec<FieldError>) {
+    match value {
+        IntOrString::Int(number) => check_non_negative(*number, path, errors),
         IntOrString::String(text) => {
             if !is_percent(text) {
-                let why = "a valid percent string must be a numeric string followed by an ending '%' (e.g. '1%',  or '93%', regex used for validation is '[0-9]+%')";
-                errors.push(FieldError::invalid_text(path, text, why));
+                let detail = "a valid percent string must be a numeric string followed by an ending '%' (e.g. '1%',  or '93%', regex used for validation is '[0-9]+%')";
+                errors.push(FieldError::invalid_text(path, text, detail));
             }
         }
     }
 }
 
-/// The selector of a workload never changes: it could lose its pods.
-pub(crate) fn selector_is_kept(
+/// The selector is immutable, because changing it could orphan the workload's pods.
+pub(crate) fn check_selector_unchanged(
     new: &LabelSelector,
     stored: &LabelSelector,
     errors: &mut Vec<FieldError>,
 ) {
-    is_kept("selector", new, stored, errors);
+    check_immutable("selector", new, stored, errors);
 }
 
-/// A field of a spec that never changes.
+/// Rejects a change to an immutable field of the spec.
 /// Source: kubernetes/apimachinery:pkg/api/validation/objectmeta.go, `ValidateImmutableField`.
-pub(crate) fn is_kept<T: PartialEq + Serialize>(
+pub(crate) fn check_immutable<T: PartialEq + Serialize>(
     field: &str,
     new: &T,
     stored: &T,
@@ -174,7 +176,7 @@ mod tests {
     use super::*;
     use serde_json::json;
 
-    fn said(spec: serde_json::Value) -> Vec<String> {
+    fn errors_for(spec: serde_json::Value) -> Vec<String> {
         let deployment = serde_json::from_value(json!({"spec": spec})).expect("a deployment");
         let mut errors = Vec::new();
         check_deployment(&deployment, &mut errors);
@@ -186,13 +188,13 @@ mod tests {
     }
 
     #[test]
-    fn a_selector_must_select_its_own_template() {
+    fn selector_must_match_template_labels() {
         let spec = json!({
             "selector": {"matchLabels": {"app": "web"}}, "template": template("other"),
             "strategy": {"rollingUpdate": {"maxSurge": 0, "maxUnavailable": "0%"}},
         });
         assert_eq!(
-            said(spec),
+            errors_for(spec),
             [
                 "spec.template.metadata.labels: Invalid value: {\"app\":\"other\"}: `selector` does not match template `labels`",
                 "spec.strategy.rollingUpdate.maxUnavailable: Invalid value: \"0%\": may not be 0 when `maxSurge` is 0",
@@ -201,9 +203,9 @@ mod tests {
     }
 
     #[test]
-    fn a_selector_must_select_something() {
+    fn rejects_an_empty_selector() {
         let spec = json!({"template": template("web"), "strategy": {"type": "Recreate"}});
         let want = "spec.selector: Invalid value: {}: empty selector is invalid for deployment";
-        assert_eq!(said(spec), [want]);
+        assert_eq!(errors_for(spec), [want]);
     }
 }

@@ -2,7 +2,7 @@
 //! state, availability, latencies, time without a leader and rejected calls.
 
 use crate::api::well_known_constants::NS_KUBE_SYSTEM;
-use crate::api::{Kind, Object, Progress};
+use crate::api::{Kind, Object, WorkloadProgress};
 use crate::cluster::Group;
 use crate::cluster::Role as Seat;
 use crate::dashboard::page_model::{Block, Page, Role, Row, Table, Target, Text, Tier};
@@ -100,11 +100,11 @@ fn workloads(scene: &Scene<'_>) -> Block {
 }
 
 /// How many pods a workload wants and has.
-pub(super) fn progress(object: &Object) -> Option<Progress> {
+pub(super) fn progress(object: &Object) -> Option<WorkloadProgress> {
     let Object::Deployment(it) = object else { return object.progress() };
     let (wanted, own) = (it.spec.replicas, &it.status);
     let (have, ready, available) = (own.replicas, own.ready_replicas, own.available_replicas);
-    Some(Progress {
+    Some(WorkloadProgress {
         wanted,
         have,
         ready,

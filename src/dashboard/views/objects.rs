@@ -119,7 +119,7 @@ fn list(scene: &Scene<'_>, kind: Kind) -> Page {
     let model = &scene.seen.model;
     // The cluster's own pods and roles stand last: people look for theirs.
     let has_roles = kind.group() == Kind::Role.group();
-    let is_usual = |object: &&Object| has_roles && rbac::is_usual(kind, &object.key());
+    let is_usual = |object: &&Object| has_roles && rbac::is_default_object(kind, &object.key());
     let of_system =
         |object: &&Object| Pod::of(object).is_some_and(|pod| is_of_system(pod)) || is_usual(object);
     let own = model.all(kind).filter(|object| !of_system(object));

@@ -49,7 +49,8 @@ impl<'s> Fold<'s> {
     pub(super) fn hides(&self, object: &Object) -> bool {
         let key = object.key();
         let is_role = object.kind().group() == crate::api::Kind::Role.group();
-        let is_of_system = is_system(&key) || is_role && rbac::is_usual(object.kind(), &key);
+        let is_of_system =
+            is_system(&key) || is_role && rbac::is_default_object(object.kind(), &key);
         is_of_system && self.is_healthy(object) && !self.is_subject(object)
     }
 

@@ -1,7 +1,7 @@
 //! Plots of requests and of pods from the start to the cursor, and the chart of a run without an autoscaler.
 
 use crate::api::well_known_constants::NS_KUBE_SYSTEM;
-use crate::api::{Kind, Object, ObjectKey, Progress};
+use crate::api::{Kind, Object, ObjectKey, WorkloadProgress};
 use crate::dashboard::picture::{Chart, Curve, Headline, Plot, Subject, Unit};
 use crate::dashboard::view_context::Scene;
 use crate::kernel::SimTime;
@@ -63,7 +63,7 @@ pub(super) fn chart(scene: &Scene<'_>) -> Chart {
     }
     let all = WORKLOADS.into_iter().flat_map(|kind| scene.seen.model.all(kind));
     let own = all.filter(|it| it.meta().namespace != NS_KUBE_SYSTEM);
-    let mut own: Vec<(&Object, Progress)> =
+    let mut own: Vec<(&Object, WorkloadProgress)> =
         own.filter_map(|it| Some((it, progress(it)?))).collect();
     let missing: i64 =
         own.iter().map(|(_, pods)| i64::from((pods.wanted - pods.ready).max(0))).sum();

@@ -2,8 +2,8 @@
 
 use std::sync::Arc;
 
-use crate::api::rbac::Policy;
-use crate::api::{Effect, Kind, Str};
+use crate::api::rbac::RbacPolicy;
+use crate::api::{Kind, KindSupport, Str};
 use crate::kernel::{FixedMap, OrderedMap, OrderedSet, Purpose, SimTime, Slot, Span, Start};
 use crate::wire::Cx;
 use crate::wire::Msg;
@@ -72,12 +72,12 @@ pub struct ApiServer {
     pub(super) progress_armed: bool,
     pub(super) round: usize,
     /// What roles and bindings allow; none until somebody asks after a change.
-    pub(super) policy: Option<Arc<Policy>>,
+    pub(super) policy: Option<Arc<RbacPolicy>>,
     /// Whether components have the roles of the beginning; none until somebody asks after a change.
     pub(super) roles_kept: Option<bool>,
     /// What was allowed when the run began, in a cluster that was there before. It is no knowledge of the
     /// process, and outlives it.
-    pub(super) found_policy: Option<Arc<Policy>>,
+    pub(super) found_policy: Option<Arc<RbacPolicy>>,
     /// What the webhook for authorization has said.
     pub(super) remembered: Remembered,
     /// Who waits for it, by the number of the question.
@@ -384,7 +384,7 @@ pub(super) fn cached_kinds() -> impl Iterator<Item = Kind> {
 
 /// Whether `kind` has a watch cache.
 pub(super) const fn is_cached(kind: Kind) -> bool {
-    matches!(kind.facts().effect, Effect::Simulated)
+    matches!(kind.facts().effect, KindSupport::Simulated)
         && !matches!(
             kind,
             Kind::Event

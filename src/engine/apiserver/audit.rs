@@ -12,7 +12,7 @@ use std::sync::Arc;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
-use crate::api::rbac::Target;
+use crate::api::rbac::RequestTarget;
 use crate::api::{Kind, ObjectKey, Str};
 use crate::kernel::SimTime;
 use crate::wire::api::{ApiOk, Status, WatchStart};
@@ -250,7 +250,7 @@ impl ApiServer {
             return Str::new();
         }
         let policy = self.present_policy();
-        let target = Target::Resource {
+        let target = RequestTarget::Resource {
             group: deed.kind.group(),
             resource: deed.kind.plural(),
             subresource: deed.part,

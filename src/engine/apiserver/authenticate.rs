@@ -7,7 +7,7 @@
 
 mod authenticators;
 
-use crate::api::rbac::{Caller, is_controller};
+use crate::api::rbac::{RbacUser, is_controller};
 use crate::api::service_account::DEFAULT_SERVICE_ACCOUNT;
 use crate::api::well_known_constants::NS_KUBE_SYSTEM;
 use crate::api::{Kind, ObjectKey, Str};
@@ -96,8 +96,8 @@ impl Identity {
     }
 
     /// The same for the authorizer.
-    pub(super) fn caller(&self) -> Caller<'_> {
-        Caller { name: &self.user, groups: &self.groups }
+    pub(super) fn caller(&self) -> RbacUser<'_> {
+        RbacUser { name: &self.user, groups: &self.groups }
     }
 
     /// Whether it is in a group; components are in those that their certificates name.

@@ -11,7 +11,7 @@ mod simulated_webhook_service;
 mod webhook;
 
 use crate::api::Kind;
-use crate::api::rbac::{Policy, Target};
+use crate::api::rbac::{RbacPolicy, RequestTarget};
 use crate::kernel::SimTime;
 use crate::wire::api::{ApiCall, ApiRequest, FieldSelector, Scope, Status};
 use crate::wire::authorization_webhook_messages::AccessReview;
@@ -82,9 +82,9 @@ pub(super) struct Rights<'a> {
     /// The flags.
     pub(super) access: &'a Access,
     /// The roles and bindings; none for those whom they do not concern.
-    pub(super) policy: Option<&'a Policy>,
+    pub(super) policy: Option<&'a RbacPolicy>,
     /// Those of a cluster that was there before, as they were then; none: it is a new one.
-    pub(super) before: Option<&'a Policy>,
+    pub(super) before: Option<&'a RbacPolicy>,
     /// What the webhook has said.
     pub(super) remembered: &'a Remembered,
     /// What the caches hold, by [`Kind::index`]: which pods run where.
@@ -237,10 +237,10 @@ fn reason(
 }
 
 /// The verb and the thing, as roles name them.
-pub(super) fn asked<'a>(what: &Attributes<'a>) -> (&'a str, Target<'a>) {
+pub(super) fn asked<'a>(what: &Attributes<'a>) -> (&'a str, RequestTarget<'a>) {
     let Resource { group, plural: resource, .. } = what.resource;
     let (subresource, name) = (what.subresource, what.name);
-    (what.verb, Target::Resource { group, resource, subresource, name })
+    (what.verb, RequestTarget::Resource { group, resource, subresource, name })
 }
 
 /// Whoever has a role that allows it.
@@ -249,17 +249,17 @@ pub(super) fn asked<'a>(what: &Attributes<'a>) -> (&'a str, Target<'a>) {
 /// not all written down, and those of a cluster that was there before were made for other versions.
 /// Source: kubernetes/kubernetes:plugin/pkg/auth/authorizer/rbac/rbac.go.
 fn rbac(who: &Identity, what: &Attributes<'_>, rights: &Rights<'_>) -> Decision {
-    let allows = |own: &Policy| own.allows(who.caller(), what.namespace, asked(what)).is_some();
+    let allows = |own: &RbacPolicy| own.allows(who.caller(), what.namespace, asked(what)).is_some();
     let allowed = if who.class == Class::Component {
         debug_assert!(
-            !who.has_usual_roles() || allows(Policy::usual()),
+            !who.has_usual_roles() || allows(RbacPolicy::usual()),
             "no real role lets {} do this: {what:?}",
             who.user
         );
         // Without a policy nobody has touched the roles of components.
         rights
             .policy
-            .is_none_or(|own| allows(own) || !allows(rights.before.unwrap_or(Policy::usual())))
+            .is_none_or(|own| allows(own) || !allows(rights.before.unwrap_or(RbacPolicy::usual())))
     } else {
         rights.policy.is_some_and(allows)
     };
@@ -272,7 +272,7 @@ mod tests {
     use super::*;
 
     fn judge(who: &Identity, what: &Attributes<'_>) -> Result<(), Status> {
-        let (access, policy) = (Access::default(), Policy::of([]));
+        let (access, policy) = (Access::default(), RbacPolicy::of([]));
         let (policy, remembered, now) = (Some(&policy), &Remembered::default(), SimTime::ZERO);
         let (access, before, caches) = (&access, None, &[]);
         authorize(who, what, &Rights { access, policy, before, remembered, caches, now })

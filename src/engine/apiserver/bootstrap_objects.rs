@@ -127,7 +127,7 @@ pub fn objects(config: &Config) -> Vec<Object> {
             (!servers.is_empty()).then(|| endpoint_leases::slice(servers.iter().cloned()).into()),
         )
         .chain(config.default_storage_class.then(storage_class))
-        .chain(config.stores_roles.then(rbac::usual).into_iter().flatten().cloned())
+        .chain(config.stores_roles.then(rbac::bootstrap_objects).into_iter().flatten().cloned())
         // The last ones, since a server can learn later that it makes them.
         .chain(config.flow_control.then(flow_control::objects).into_iter().flatten())
         .collect()

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use crate::api::Str;
-use crate::api::validation::Gates;
+use crate::api::validation::ValidationGates;
 use crate::kernel::{OrderedMap, Span};
 use crate::setting;
 use crate::wire::admission_webhook_messages::WebhookSaid;
@@ -53,7 +53,7 @@ pub struct Config {
     /// Who may come in.
     pub access: Access,
     /// The feature gates that made rules milder. Default: all on.
-    pub gates: Gates,
+    pub gates: ValidationGates,
     /// What is encrypted in etcd (`--encryption-provider-config`). Default: nothing.
     pub encryption: Encryption,
     /// Which calls are written into the audit trail. Default: none.
@@ -116,7 +116,7 @@ impl Default for Config {
             in_place_resize: true,
             pod_resize_validator: true,
             access: Access::default(),
-            gates: Gates::all(true),
+            gates: ValidationGates::all(true),
             encryption: Encryption::default(),
             audit: AuditPolicy::default(),
             disabled_plugins: PluginNames::default(),

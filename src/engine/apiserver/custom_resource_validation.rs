@@ -15,7 +15,7 @@ use std::sync::Arc;
 use crate::api::custom_resources;
 use crate::api::validation::FieldError;
 use crate::api::well_known_constants::ANNOTATION_LAST_APPLIED;
-use crate::api::{Kind, Object, ObjectKey, Stored, Str};
+use crate::api::{Kind, Object, ObjectKey, Str, Unstructured};
 
 use super::admission::{Attributes, Operation, Stop};
 use super::authenticate::Class;
@@ -26,7 +26,7 @@ use super::status_errors;
 ///
 /// Errors: it has to be looked up first.
 fn definition(call: &Attributes<'_>) -> Result<Option<Object>, Stop> {
-    if !custom_resources::is_defined(call.kind) || call.operation == Operation::Delete {
+    if !custom_resources::is_defined_by_crd(call.kind) || call.operation == Operation::Delete {
         return Ok(None);
     }
     let name = Str::from(format!("{}.{}", call.kind.plural(), call.kind.group()));
@@ -50,14 +50,14 @@ pub(super) fn settle(call: &Attributes<'_>, object: &mut Object) -> Result<(), S
         if !serves(&own, call.kind) {
             return Err(status_errors::no_such_resource().into());
         }
-        if custom_resources::has_status(&own, object) {
+        if custom_resources::has_status_subresource(&own, object) {
             object.meta_mut().rest.set("status", None);
         }
     }
     let written = object.clone();
-    let mut unknown = custom_resources::settle(&own, object);
+    let mut unknown = custom_resources::prune_and_default(&own, object);
     if let Some(mut applied) = call.old.and_then(|_| applied(&written)) {
-        unknown = custom_resources::settle(&own, &mut applied);
+        unknown = custom_resources::prune_and_default(&own, &mut applied);
     }
     if unknown.is_empty() || !is_by_person(call) || only_labels(&written, call.old) {
         return Ok(());
@@ -80,7 +80,7 @@ fn is_by_person(call: &Attributes<'_>) -> bool {
     call.who.is_some_and(|who| who.class == Class::Person)
 }
 
-fn serves(definition: &Stored, kind: Kind) -> bool {
+fn serves(definition: &Unstructured, kind: Kind) -> bool {
     definition.definition().is_some_and(|own| own.serves(kind.api_version()))
 }
 
@@ -127,7 +127,7 @@ pub(super) fn faults(call: &Attributes<'_>, object: &Object) -> Result<Vec<Field
 /// Errors: as [`settle`] has them; `Invalid`.
 pub(super) fn settle_change(call: &Attributes<'_>, outcome: &mut Outcome) -> Result<(), Stop> {
     let (Outcome::Put(next), Some(old)) = (&mut *outcome, call.old) else { return Ok(()) };
-    if !custom_resources::is_defined(call.kind) || call.operation != Operation::Update {
+    if !custom_resources::is_defined_by_crd(call.kind) || call.operation != Operation::Update {
         return Ok(());
     }
     take_version(call, next)?;

@@ -3,7 +3,7 @@
 //! Simplified: the authorization webhook is not called; its cached or configured answer counts.
 
 use crate::api::Kind;
-use crate::api::rbac::{Policy, Target};
+use crate::api::rbac::{RbacPolicy, RequestTarget};
 use crate::kernel::SimTime;
 use crate::wire::api::{Status, StatusReason};
 use crate::wire::external_writes::{Credentials, RequestAttributes, UserInfo};
@@ -63,12 +63,12 @@ impl ApiServer {
     fn review_url(
         &self,
         who: &Identity,
-        policy: &Policy,
+        policy: &RbacPolicy,
         (verb, path): (&str, &str),
     ) -> Result<(), Status> {
         let allows_all =
             self.config.access.authorization_mode.0.iter().any(|mode| mode == "AlwaysAllow");
-        let binding = || policy.allows(who.caller(), "", (verb, Target::Url(path)));
+        let binding = || policy.allows(who.caller(), "", (verb, RequestTarget::Url(path)));
         if allows_all || who.is_in(MASTERS) || binding().is_some() {
             return Ok(());
         }
@@ -77,7 +77,7 @@ impl ApiServer {
         Err(Status::new(StatusReason::Forbidden, message))
     }
 
-    fn rights<'a>(&'a self, now: SimTime, policy: &'a Policy) -> Rights<'a> {
+    fn rights<'a>(&'a self, now: SimTime, policy: &'a RbacPolicy) -> Rights<'a> {
         let (access, remembered, caches) = (&self.config.access, &self.remembered, &self.caches);
         let before = self.found_policy.as_deref();
         Rights { access, policy: Some(policy), before, remembered, caches, now }

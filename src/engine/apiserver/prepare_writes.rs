@@ -117,7 +117,7 @@ impl ApiServer {
         let attributes = Attributes { key: &key, ..self.attributes(cx, call, None) };
         custom_resource_validation::settle(&attributes, &mut object)?;
         if let (Object::Stored(own), Some(who)) = (&mut object, attributes.who) {
-            certificate_signing_request::sign_request(own, (&who.user, who.caller().groups));
+            certificate_signing_request::set_requester(own, (&who.user, who.caller().groups));
         }
         let mut told = call.admission_notes(cx);
         let admitted = admission::admit(&attributes, Some(&mut object), &mut told);
@@ -126,8 +126,8 @@ impl ApiServer {
         object.complete();
         self.may_grant(call, (&object, None))?;
         call.stage = Stage::Validation;
-        let mut errors = validation::create(&object);
-        errors.extend(validation::older(&object, self.config.gates));
+        let mut errors = validation::validate_create(&object);
+        errors.extend(validation::validate_for_older_version(&object, self.config.gates));
         errors.extend(service_allocator::outside(&object, &self.config));
         errors
             .extend(custom_resource_validation::faults(&self.attributes(cx, call, None), &object)?);
@@ -338,7 +338,7 @@ impl ApiServer {
         if let (Some(next), Some(before), Some(stored)) = (next.as_deref(), &before, call.old)
             && !next.same(before)
         {
-            let mut errors = validation::update(next, stored);
+            let mut errors = validation::validate_update(next, stored);
             errors.extend(custom_resource_validation::faults(call, next)?);
             if !errors.is_empty() {
                 return Err(status_errors::invalid(call.kind, &call.key.name, &errors).into());

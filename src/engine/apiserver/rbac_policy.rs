@@ -3,7 +3,7 @@
 
 use std::sync::Arc;
 
-use crate::api::rbac::{Policy, PolicyRule, Target, uncovered};
+use crate::api::rbac::{PolicyRule, RbacPolicy, RequestTarget, uncovered_rules};
 use crate::api::{Kind, Object, ObjectKey, Str};
 use crate::wire::api::{ApiCall, Status, StatusReason};
 
@@ -18,7 +18,7 @@ const KINDS: [Kind; 4] =
 
 impl ApiServer {
     /// The policy that holds now; none for those whom it does not concern.
-    pub(super) fn policy_for(&mut self, who: &Identity) -> Option<Arc<Policy>> {
+    pub(super) fn policy_for(&mut self, who: &Identity) -> Option<Arc<RbacPolicy>> {
         if who.is_kubelet || who.class == Class::Component && self.has_kept_roles() {
             return None;
         }
@@ -26,16 +26,20 @@ impl ApiServer {
     }
 
     /// What roles and bindings allow now.
-    pub(super) fn present_policy(&mut self) -> Arc<Policy> {
+    pub(super) fn present_policy(&mut self) -> Arc<RbacPolicy> {
         let policy = self.read_policy();
         self.policy.get_or_insert(policy).clone()
     }
 
     /// The same without keeping it for the next request.
-    pub(super) fn read_policy(&self) -> Arc<Policy> {
+    pub(super) fn read_policy(&self) -> Arc<RbacPolicy> {
         self.policy.clone().unwrap_or_else(|| {
             let objects = KINDS.into_iter().flat_map(|kind| self.caches[kind.index()].all());
-            Arc::new(if self.knows_roles() { Policy::stored(objects) } else { Policy::of(objects) })
+            Arc::new(if self.knows_roles() {
+                RbacPolicy::stored(objects)
+            } else {
+                RbacPolicy::of(objects)
+            })
         })
     }
 
@@ -62,10 +66,10 @@ impl ApiServer {
     }
 
     /// What was allowed in the beginning.
-    fn first_policy(&self) -> &Policy {
+    fn first_policy(&self) -> &RbacPolicy {
         match &self.found_policy {
             Some(found) => found,
-            None => Policy::usual(),
+            None => RbacPolicy::usual(),
         }
     }
 
@@ -138,7 +142,7 @@ impl ApiServer {
 /// pkg/registry/rbac/rolebinding/policybased/storage.go.
 fn confirm_no_escalation(
     who: &Identity,
-    policy: &Policy,
+    policy: &RbacPolicy,
     (object, stored): (&Object, Option<&Object>),
 ) -> Result<(), Status> {
     if stored.is_some_and(|stored| changes_only_ties(object, stored)) {
@@ -147,7 +151,7 @@ fn confirm_no_escalation(
     let (meta, caller) = (object.meta(), who.caller());
     let may = |verb: &str, kind: Kind, name: &str| {
         let (group, resource) = (kind.group(), kind.plural());
-        let target = Target::Resource { group, resource, subresource: "", name };
+        let target = RequestTarget::Resource { group, resource, subresource: "", name };
         policy.allows(caller, &meta.namespace, (verb, target)).is_some()
     };
     let granted = match policy.given(object) {
@@ -157,11 +161,11 @@ fn confirm_no_escalation(
     };
     let owned: Vec<PolicyRule> =
         policy.rules(caller, &meta.namespace).map(|(_, rule)| rule.clone()).collect();
-    let missing = uncovered(&owned, &granted);
+    let missing = uncovered_rules(&owned, &granted);
     if missing.is_empty() {
         // Such a role gathers whatever others will be given its labels.
         let gathers = is_gathered(object) || stored.is_some_and(is_gathered);
-        if gathers && !uncovered(&owned, &everything()).is_empty() {
+        if gathers && !uncovered_rules(&owned, &everything()).is_empty() {
             let why = "must have cluster-admin privileges to use the aggregationRule";
             return Err(forbidden(object.kind(), &meta.name, why));
         }
@@ -239,7 +243,7 @@ mod tests {
             "roleRef": {"kind": "ClusterRole", "name": "admin"},
             "subjects": [{"kind": "User", "name": "ayse"}]});
         let binding = Object::from_json(Kind::RoleBinding, binding).expect("a binding");
-        let policy = Policy::of(&[binding]);
+        let policy = RbacPolicy::of(&[binding]);
         let who = authenticate(&"/O=dev/CN=ayse".into()).expect("a name");
         let asks = |object: Object| confirm_no_escalation(&who, &policy, (&object, None));
         let pods = json!({"apiGroups": [""], "resources": ["pods"], "verbs": ["get", "list"]});

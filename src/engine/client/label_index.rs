@@ -4,7 +4,7 @@
 //! Both answer in the order of their keys, so the result never depends on how it was found. Clones
 //! share whatever neither of them changes.
 
-use crate::api::{LabelSelector, Labels, Operator, Requirement, Str};
+use crate::api::{LabelRequirement, LabelSelector, Labels, Operator, Str};
 use crate::kernel::{OrderedMap, Shared, SharedMap};
 
 /// Labels that every pod of a set has for itself. Pods are told apart by them, so they would make
@@ -85,13 +85,14 @@ impl<K: Ord + Clone, V: Clone> Buckets<K, V> {
     fn narrowest(&self, namespace: &Str, selector: Requirements<'_>) -> Vec<Term> {
         let pair =
             |key: &Str, value: &Str| Term::Pair(namespace.clone(), key.clone(), value.clone());
-        let of_expression = |Requirement { key, operator, values }: &Requirement| match operator {
-            Operator::In => Some(values.iter().map(|value| pair(key, value)).collect()),
-            Operator::Exists | Operator::Gt | Operator::Lt => {
-                Some(vec![Term::Key(namespace.clone(), key.clone())])
-            }
-            Operator::NotIn | Operator::DoesNotExist => None,
-        };
+        let of_expression =
+            |LabelRequirement { key, operator, values }: &LabelRequirement| match operator {
+                Operator::In => Some(values.iter().map(|value| pair(key, value)).collect()),
+                Operator::Exists | Operator::Gt | Operator::Lt => {
+                    Some(vec![Term::Key(namespace.clone(), key.clone())])
+                }
+                Operator::NotIn | Operator::DoesNotExist => None,
+            };
         let pairs = selector.0.iter().map(|(key, value)| vec![pair(key, value)]);
         let choices = pairs.chain(selector.1.iter().filter_map(of_expression));
         let best = choices.min_by_key(|terms| self.count(terms));
@@ -100,7 +101,7 @@ impl<K: Ord + Clone, V: Clone> Buckets<K, V> {
 }
 
 /// The pairs and the expressions of a selector.
-pub(crate) type Requirements<'s> = (&'s Labels, &'s [Requirement]);
+pub(crate) type Requirements<'s> = (&'s Labels, &'s [LabelRequirement]);
 
 /// The requirements of a selector.
 pub(crate) fn requirements(selector: &LabelSelector) -> Requirements<'_> {
@@ -215,7 +216,7 @@ mod tests {
         use Operator::{DoesNotExist, Exists, Gt, In, Lt, NotIn};
         let operator = prop::sample::select(vec![In, NotIn, Exists, DoesNotExist, Gt, Lt]);
         let expression = (word(), operator, prop::collection::vec(word(), 0..4))
-            .prop_map(|(key, operator, values)| Requirement { key, operator, values });
+            .prop_map(|(key, operator, values)| LabelRequirement { key, operator, values });
         (labels(1), prop::collection::vec(expression, 0..3)).prop_map(
             |(match_labels, match_expressions)| LabelSelector { match_labels, match_expressions },
         )

@@ -101,7 +101,7 @@ pub fn build(spec: &ClusterSpec, seed: u64) -> Result<Sim<Cluster>, BuildError> 
         let shows_bindings = shows(spec, Kind::ClusterRoleBinding);
         let is_needed =
             |own: &&Object| !shows_bindings || own.meta().name == "kubeadm:cluster-admins";
-        let kubeadm = rbac::of_kubeadm().iter().filter(is_needed).cloned();
+        let kubeadm = rbac::kubeadm_objects().iter().filter(is_needed).cloned();
         first_objects(&configs.apiserver).into_iter().chain(kubeadm).collect()
     };
     if let Some(snapshot) = &spec.snapshot {

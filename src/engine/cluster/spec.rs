@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use crate::api::resource_claims::Offer;
+use crate::api::resource_claims::DriverDevices;
 use crate::api::{Labels, Node, ObjectKey, Str, Taint};
 use crate::hosts::ByHand;
 use crate::kernel::{LinkSpec, OrderedMap, Span};
@@ -88,7 +88,7 @@ pub struct NodeSpec {
     /// Other resources, by name.
     pub extended: OrderedMap<Str, i64>,
     /// Devices that drivers offer to pods (DRA).
-    pub devices: Vec<Offer>,
+    pub devices: Vec<DriverDevices>,
     /// The zone: its place in the network.
     pub zone: Str,
     /// Whether labels tell of the zone, as a cloud provider sets them. Default: no, as on machines that

@@ -11,7 +11,9 @@ use serde_json::{Value, json};
 
 use crate::api::service::{SERVICE_NAME_LABEL, ServiceType};
 use crate::api::well_known_constants::AVAILABLE;
-use crate::api::{Condition, Conditions, EndpointSlice, Kind, Object, ObjectKey, Service, Stored};
+use crate::api::{
+    Condition, Conditions, EndpointSlice, Kind, Object, ObjectKey, Service, Unstructured,
+};
 use crate::api::{ConditionStatus, Str};
 
 use super::config::Config;
@@ -76,31 +78,31 @@ impl Controller for ApiServiceController {
 /// The group versions whose APIService is not available, sorted: `metrics.k8s.io/v1beta1`.
 pub(super) fn unavailable(caches: &Caches) -> Vec<String> {
     let is_down =
-        |api: &&Stored| conditions(api).status(&AVAILABLE) == Some(ConditionStatus::False);
+        |api: &&Unstructured| conditions(api).status(&AVAILABLE) == Some(ConditionStatus::False);
     let name =
-        |api: &Stored| format!("{}/{}", text(api, "/spec/group"), text(api, "/spec/version"));
+        |api: &Unstructured| format!("{}/{}", text(api, "/spec/group"), text(api, "/spec/version"));
     let mut names: Vec<String> = all(caches).filter(is_down).map(name).collect();
     names.sort();
     names
 }
 
-fn all(caches: &Caches) -> impl Iterator<Item = &Stored> {
+fn all(caches: &Caches) -> impl Iterator<Item = &Unstructured> {
     caches.all_stored(Kind::APIService).filter_map(|object| {
         if let Object::Stored(api) = object { Some(api.as_ref()) } else { None }
     })
 }
 
-fn text(api: &Stored, pointer: &str) -> Str {
+fn text(api: &Unstructured, pointer: &str) -> Str {
     api.at(pointer).and_then(Value::as_str).unwrap_or_default().into()
 }
 
-fn conditions(api: &Stored) -> Conditions {
+fn conditions(api: &Unstructured) -> Conditions {
     let written = api.at("/status/conditions");
     written.and_then(|list| crate::api::json_deserializer::read(list).ok()).unwrap_or_default()
 }
 
 /// The Service that serves the API; none when the API server does so itself.
-fn backend(api: &Stored) -> Option<ObjectKey> {
+fn backend(api: &Unstructured) -> Option<ObjectKey> {
     api.at("/spec/service")?;
     Some(ObjectKey::new(text(api, "/spec/service/namespace"), text(api, "/spec/service/name")))
 }
@@ -108,7 +110,11 @@ fn backend(api: &Stored) -> Option<ObjectKey> {
 /// Checks that the Service has a ready endpoint for the port of the APIService.
 ///
 /// Errors: the reason and the message of the condition.
-fn check(caches: &Caches, api: &Stored, key: &ObjectKey) -> Result<(), (&'static str, String)> {
+fn check(
+    caches: &Caches,
+    api: &Unstructured,
+    key: &ObjectKey,
+) -> Result<(), (&'static str, String)> {
     let subject = format!("service/{} in \"{}\"", key.name, key.namespace);
     let Some(service) = caches.get::<Service>(key) else {
         return Err(("ServiceNotFound", format!("{subject} is not present")));

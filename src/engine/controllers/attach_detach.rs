@@ -17,7 +17,7 @@ use std::sync::Arc;
 
 use crate::api::service_account::user_name;
 use crate::api::volume_attachment::{
-    VolumeAttachmentSource, VolumeAttachmentSpec, VolumeAttachmentStatus, name_of,
+    VolumeAttachmentSource, VolumeAttachmentSpec, VolumeAttachmentStatus, attachment_name,
 };
 use crate::api::well_known_constants::{READY, TAINT_OUT_OF_SERVICE};
 use crate::api::{
@@ -196,7 +196,7 @@ impl AttachDetachController {
 /// The wish that a disk be attached to a machine.
 #[must_use]
 pub fn attachment(volume: &Str, node: &Str, attacher: Str) -> VolumeAttachment {
-    let mut metadata = ObjectMeta::named("", name_of(volume, node));
+    let mut metadata = ObjectMeta::named("", attachment_name(volume, node));
     let finalizer = format!("external-attacher/{}", attacher.replace(['.', '/'], "-"));
     metadata.finalizers.push(finalizer.into());
     let source = VolumeAttachmentSource { persistent_volume_name: volume.clone() };

@@ -12,9 +12,9 @@ use std::sync::Arc;
 use serde_json::{Value, json};
 
 use crate::api::certificate_signing_request::{
-    BACKDATE, end, has_condition, is_of_kubelet, signed,
+    BACKDATE, certificate_expiry, has_condition, is_self_node_client_csr, issue_certificate,
 };
-use crate::api::{Kind, Object, ObjectKey, Stored, Time};
+use crate::api::{Kind, Object, ObjectKey, Time, Unstructured};
 use crate::kernel::Span;
 use crate::wire::api::{ApiCall, Spelling};
 
@@ -39,14 +39,14 @@ const WORKERS: u32 = 5;
 
 const KINDS: &[Kind] = &[Kind::CertificateSigningRequest];
 
-fn request_of(view: &View<'_>, key: &ObjectKey) -> Option<Arc<Stored>> {
+fn request_of(view: &View<'_>, key: &ObjectKey) -> Option<Arc<Unstructured>> {
     let found = view.caches.object(Kind::CertificateSigningRequest, key)?;
     let Object::Stored(request) = found else { return None };
-    (is_of_kubelet(&request) && end(&request).is_none()).then_some(request)
+    (is_self_node_client_csr(&request) && certificate_expiry(&request).is_none()).then_some(request)
 }
 
 /// Writes a field of the status.
-fn write(request: &Stored, field: &str, value: Value) -> Plan<()> {
+fn write(request: &Unstructured, field: &str, value: Value) -> Plan<()> {
     let mut status = request.at("/status").cloned().unwrap_or_else(|| json!({}));
     status[field] = value;
     Plan::last(vec![write_status(request, status)])
@@ -115,7 +115,7 @@ impl Controller for CertificateSigner {
         }
         let life = view.config.cluster_signing_duration;
         let life = if life < SHORT { life } else { life.saturating_sub(BACKDATE) };
-        write(&request, "certificate", signed(&request, Time(view.now.0 + life)).into())
+        write(&request, "certificate", issue_certificate(&request, Time(view.now.0 + life)).into())
     }
 }
 
@@ -124,31 +124,33 @@ mod tests {
     use super::super::test_harness::Rig;
     use super::super::work_queue_runner::Runner;
     use super::*;
-    use crate::api::certificate_signing_request::{request, sign_request, user_of};
+    use crate::api::certificate_signing_request::{
+        kubelet_client_csr, node_user_name, set_requester,
+    };
 
     /// What became of the request of a kubelet that `caller` wrote.
-    fn asked(caller: &str) -> Stored {
+    fn asked(caller: &str) -> Unstructured {
         let entries = [Runner::<CertificateApprover>::ENTRY, Runner::<CertificateSigner>::ENTRY];
         let mut rig = Rig::new(&entries);
         rig.config.cluster_signing_duration = Span::hours(1);
-        let Some(Object::Stored(mut own)) = request("n1") else { panic!("a request") };
-        sign_request(&mut own, (&caller.into(), &[]));
+        let Some(Object::Stored(mut own)) = kubelet_client_csr("n1") else { panic!("a request") };
+        set_requester(&mut own, (&caller.into(), &[]));
         Arc::make_mut(&mut own).metadata.name = "csr-1".into();
         rig.create(Object::Stored(own));
         rig.settle();
         let key = (Kind::CertificateSigningRequest, ObjectKey::new("", "csr-1"));
         let Some(Object::Stored(own)) = rig.store.objects.get(&key) else { panic!("it is there") };
-        Stored::clone(own)
+        Unstructured::clone(own)
     }
 
     #[test]
     fn only_a_kubelet_that_asks_for_itself_gets_a_certificate() {
-        let own = asked(&user_of("n1"));
+        let own = asked(&node_user_name("n1"));
         let since = own.metadata.creation_timestamp.expect("it was made");
-        let until = end(&own).expect("it was signed");
+        let until = certificate_expiry(&own).expect("it was signed");
         assert!(has_condition(&own, "Approved"));
         assert_eq!(until.0.since(since.0), Span::hours(1));
-        let other = asked(&user_of("n2"));
-        assert!(!has_condition(&other, "Approved") && end(&other).is_none());
+        let other = asked(&node_user_name("n2"));
+        assert!(!has_condition(&other, "Approved") && certificate_expiry(&other).is_none());
     }
 }

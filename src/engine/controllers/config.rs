@@ -1,7 +1,7 @@
 //! The controller manager's configuration: the real flags with their real defaults.
 
 use crate::api::meta::EPOCH_UNIX_SECS;
-use crate::api::time_zone::{Unix, date, days};
+use crate::api::time_zone::{UnixSeconds, date, days};
 use crate::kernel::Span;
 use crate::setting;
 use crate::wire::setting_definition::{Setting, SettingValue};
@@ -119,7 +119,7 @@ impl Default for Config {
 
 /// A moment on the wall clock \[s since 1970\].
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct WallClock(pub Unix);
+pub struct WallClock(pub UnixSeconds);
 
 impl SettingValue for WallClock {
     const EXPECTED: &'static str = "a date and a time such as 2026-03-29T01:55:00+01:00";

@@ -24,7 +24,7 @@ use serde_json::Value;
 
 use crate::api::{
     EventType, Kind, Object, ObjectMeta, ObjectReference, ReplicaSet, ReplicationController,
-    Resource, Stored, Str, Time,
+    Resource, Str, Time, Unstructured,
 };
 use crate::client::{RetryLimit, WorkQueue};
 use crate::kernel::{EventId, SimTime, Span};
@@ -224,7 +224,7 @@ pub trait Controller: Clone + Debug + Send + Sync + 'static {
 }
 
 /// The call that writes the status of an object whose kind is kept as it was written.
-pub(super) fn write_status(object: &Stored, status: Value) -> ApiCall {
+pub(super) fn write_status(object: &Unstructured, status: Value) -> ApiCall {
     let mut new = object.clone();
     new.metadata.rest.set("status", Some(status));
     ApiCall::Update { object: Object::Stored(Arc::new(new)), part: Part::Status }

@@ -13,7 +13,7 @@ use serde_json::Value;
 
 use crate::api::device_taint_rule::DeviceTaint;
 use crate::api::device_taints::{DeviceToleration, NO_EXECUTE, taints_of};
-use crate::api::resource_claims::{DeviceId, allocated, reserved_for};
+use crate::api::resource_claims::{DeviceId, claim_allocation, reserved_for};
 use crate::api::well_known_constants::DISRUPTION_TARGET;
 use crate::api::{Condition, Kind, Object, ObjectKey, Pod, Time, Uid};
 use crate::kernel::{OrderedMap, Span};
@@ -70,7 +70,7 @@ fn borne(taint: &DeviceTaint, tolerations: &[DeviceToleration]) -> Option<Span> 
 fn eviction_time(view: &View<'_>, claim: &Object) -> Option<Time> {
     let rules: Vec<&Object> = view.caches.all_stored(Kind::DeviceTaintRule).collect();
     let mut times = Vec::new();
-    for device in allocated(claim)?.devices.results {
+    for device in claim_allocation(claim)?.devices.results {
         let taints = taints_of(&device.id, entry(view, &device.id).unwrap_or(&Value::Null), &rules);
         for taint in taints.iter().filter(|own| own.effect == NO_EXECUTE) {
             let since = taint.time_added.unwrap_or(view.now);

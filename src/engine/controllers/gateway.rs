@@ -21,7 +21,9 @@ use serde_json::Value;
 
 use crate::api::gateway::{GATEWAY, GATEWAY_CLASS, HTTP_ROUTE, REFERENCE_GRANT};
 use crate::api::service_account::user_of_pods;
-use crate::api::{EndpointSlice, Kind, Namespace, Object, ObjectKey, Pod, Service, Stored, Str};
+use crate::api::{
+    EndpointSlice, Kind, Namespace, Object, ObjectKey, Pod, Service, Str, Unstructured,
+};
 use crate::wire::api::ApiCall;
 use crate::wire::gateway_routing_table::{GatewayProgram, GatewayTable};
 
@@ -112,7 +114,7 @@ impl Controller for GatewayController {
         }
         let report = status::Report { view, table: &self.table, program: &program };
         let mut calls = Vec::new();
-        let mut write = |kind: Kind, key: &ObjectKey, make: &dyn Fn(&Stored) -> Value| {
+        let mut write = |kind: Kind, key: &ObjectKey, make: &dyn Fn(&Unstructured) -> Value| {
             if let Some(Object::Stored(own)) = view.caches.object(kind, key) {
                 calls.extend(written(&own, make(&own)));
             }
@@ -142,7 +144,7 @@ impl GatewayController {
 }
 
 /// The call that writes a status; none when it stands there already.
-fn written(object: &Stored, status: Value) -> Option<ApiCall> {
+fn written(object: &Unstructured, status: Value) -> Option<ApiCall> {
     if status.is_null() || object.at("/status") == Some(&status) {
         return None;
     }

@@ -3,7 +3,7 @@
 
 use std::sync::Arc;
 
-use crate::api::{LabelSelector, Labels, Pod, Requirement, Uid};
+use crate::api::{LabelRequirement, LabelSelector, Labels, Pod, Uid};
 use crate::client::OWN_LABELS;
 use crate::kernel::SharedMap;
 
@@ -27,7 +27,7 @@ pub trait Selects {
     fn names(&self, key: &str) -> bool;
     /// Pairs and expressions that every selected pod meets; an index narrows the search by them.
     #[doc(hidden)]
-    fn requirements(&self) -> Option<(&Labels, &[Requirement])> {
+    fn requirements(&self) -> Option<(&Labels, &[LabelRequirement])> {
         None
     }
 }
@@ -42,7 +42,7 @@ impl Selects for Labels {
         self.get(key).is_some()
     }
 
-    fn requirements(&self) -> Option<(&Labels, &[Requirement])> {
+    fn requirements(&self) -> Option<(&Labels, &[LabelRequirement])> {
         Some((self, &[]))
     }
 }
@@ -57,7 +57,7 @@ impl Selects for LabelSelector {
         self.match_labels.names(key) || expressions.iter().any(|it| it.key == *key)
     }
 
-    fn requirements(&self) -> Option<(&Labels, &[Requirement])> {
+    fn requirements(&self) -> Option<(&Labels, &[LabelRequirement])> {
         Some(crate::client::requirements(self))
     }
 }

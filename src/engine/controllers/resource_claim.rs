@@ -9,7 +9,8 @@
 use serde_json::json;
 
 use crate::api::resource_claims::{
-    POD_CLAIM_NAME, PodClaim, is_extended_claim_of, is_made_for, named, pod_claims, with_status,
+    POD_CLAIM_NAME, PodClaim, is_extended_claim_of, is_generated_for, pod_claims, referenced_claim,
+    with_status,
 };
 use crate::api::{Kind, Object, ObjectKey, Pod, Uid};
 use crate::wire::api::{ApiCall, ApiOk, DeleteOptions, Part, StatusReason};
@@ -41,7 +42,7 @@ fn wants_devices(pod: &Pod) -> bool {
 
 /// The claim that was made for a wish of a pod.
 fn made(view: &View<'_>, pod: &Pod, wish: &PodClaim) -> Option<Object> {
-    view.caches.dependents(pod.metadata.uid).find(|own| is_made_for(own, pod, wish))
+    view.caches.dependents(pod.metadata.uid).find(|own| is_generated_for(own, pod, wish))
 }
 
 /// The claim of a wish, by its template.
@@ -182,7 +183,7 @@ impl Controller for ResourceClaimController {
         }
         if new.is_none_or(|pod| pod.is_terminal()) {
             for wish in pod_claims(pod) {
-                let own = named(pod, &wish);
+                let own = referenced_claim(pod, &wish);
                 let own = own.or_else(|| made(view, pod, &wish).map(|claim| claim.key()));
                 own.into_iter().for_each(|key| queue.add(Key::Claim(key)));
             }

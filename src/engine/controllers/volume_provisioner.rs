@@ -21,10 +21,12 @@ use crate::api::persistent_volume::{
 use crate::api::persistent_volume_claim::{PROVISIONER, SELECTED_NODE};
 use crate::api::pod::{NodeSelector, NodeSelectorTerm};
 use crate::api::storage_class::HOST_PATH;
-use crate::api::volume_source::{HostPathVolumeSource, NfsVolumeSource, csi, is_server};
+use crate::api::volume_source::{
+    HostPathVolumeSource, NfsVolumeSource, csi_source, is_file_server_driver,
+};
 use crate::api::well_known_constants::{LABEL_HOSTNAME, LABEL_ZONE};
 use crate::api::{
-    Kind, Node, ObjectKey, ObjectMeta, PersistentVolume, PersistentVolumeClaim, Requirement,
+    Kind, LabelRequirement, Node, ObjectKey, ObjectMeta, PersistentVolume, PersistentVolumeClaim,
     Resource as _, StorageClass, Str, Time, Uid,
 };
 use crate::kernel::{OrderedMap, OrderedSet, Span};
@@ -151,7 +153,7 @@ impl VolumeProvisioner {
         self.since.remove(&meta.uid);
         let node = node.flatten().map(AsRef::as_ref);
         let mut volume = volume(view, name.clone(), (claim, class), node);
-        volume.refer_to(meta);
+        volume.set_claim_ref(meta);
         let refused = refusal(class, claim, node.is_some());
         let taken = match refused.map_or_else(|| capacity::take(view, &mut volume, node), Err) {
             Ok(taken) => taken,
@@ -270,7 +272,7 @@ fn refusal(
             "rpc error: code = InvalidArgument desc = Volume capabilities not supported: only \
              ReadWriteOnce is",
         )
-    } else if is_server(&driver) && claim.spec.volume_mode == "Block" {
+    } else if is_file_server_driver(&driver) && claim.spec.volume_mode == "Block" {
         Some("rpc error: code = InvalidArgument desc = block volume capability not supported")
     } else {
         None
@@ -331,7 +333,7 @@ fn volume(
         spec.nfs = Some(NfsVolumeSource { server: server.into(), path });
         None
     } else {
-        spec.csi = csi(class.driver(), name);
+        spec.csi = csi_source(class.driver(), name);
         let zone = || zone(view, class, claim, node);
         class.is_zonal().then(zone).flatten().map(|zone| (LABEL_ZONE, zone))
     };
@@ -370,7 +372,7 @@ fn zone(
 
 /// Only machines whose label has this value.
 fn only_where(key: Str, value: Str) -> VolumeNodeAffinity {
-    let requirement = Requirement { key, operator: Operator::In, values: vec![value] };
+    let requirement = LabelRequirement { key, operator: Operator::In, values: vec![value] };
     let term =
         NodeSelectorTerm { match_expressions: vec![requirement], ..NodeSelectorTerm::default() };
     VolumeNodeAffinity { required: Some(NodeSelector { node_selector_terms: vec![term] }) }

@@ -16,7 +16,9 @@
 
 use std::sync::Arc;
 
-use crate::api::certificate_signing_request::{BACKDATE, NODES, end, request, user_of};
+use crate::api::certificate_signing_request::{
+    BACKDATE, NODES, certificate_expiry, kubelet_client_csr, node_user_name,
+};
 use crate::api::{Kind, Object, ObjectKey};
 use crate::kernel::{SimTime, Span, Ticket, Timer};
 use crate::wire::Cx;
@@ -62,7 +64,7 @@ impl Hub {
     }
 
     fn sign_until(&mut self, not_after: SimTime) {
-        let user = user_of(&self.facts.name);
+        let user = node_user_name(&self.facts.name);
         let (groups, issuer) = (vec![NODES], CLUSTER_CA);
         let own = Certificate { user: user.clone(), groups, issuer, not_after };
         let login = Login { credential: Credential::Certificate(own), acts_as: None };
@@ -94,7 +96,7 @@ impl Hub {
                 self.call_node(cx, NodeTag::Certificate, ApiCall::Get { kind, key });
             }
             None => {
-                if let Some(object) = request(&self.facts.name) {
+                if let Some(object) = kubelet_client_csr(&self.facts.name) {
                     self.call_node(cx, NodeTag::Certificate, ApiCall::Create { object });
                 }
             }
@@ -105,7 +107,7 @@ impl Hub {
     pub(super) fn certificate_answer(&mut self, cx: &mut Cx<'_>, result: Result<ApiOk, Status>) {
         let now = cx.now();
         if let Ok(ApiOk::Object(Object::Stored(request))) = &result {
-            if let Some(end) = end(request) {
+            if let Some(end) = certificate_expiry(request) {
                 self.shown.asked = None;
                 self.shown.holds = Some((now, end.0));
                 self.sign_until(end.0);

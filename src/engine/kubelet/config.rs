@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use crate::api::resource_claims::Offer;
+use crate::api::resource_claims::DriverDevices;
 use crate::api::{
     Labels, Node, Quantity, ResourceList, Str, Taint, quantity, well_known_constants,
 };
@@ -211,7 +211,7 @@ pub struct NodeFacts {
     /// Whether there is a kubelet at all: the machines of a managed control plane are no nodes.
     pub registers: bool,
     /// Devices that drivers offer to pods.
-    pub devices: Vec<Offer>,
+    pub devices: Vec<DriverDevices>,
     /// Whether it has been at work since before the run began.
     pub stands: bool,
     /// Whether its pods have no network before an agent has run on it.

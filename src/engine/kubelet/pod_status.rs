@@ -4,7 +4,7 @@
 
 use crate::api::conditions::{Condition, ConditionStatus, Conditions};
 use crate::api::pod::{ContainerState, ContainerStatus, PodStatus};
-use crate::api::pod_resize::is_of_resize;
+use crate::api::pod_resize::is_resize_condition;
 use crate::api::{Container, Pod, PodPhase, PodSpec, Str, Time, well_known_constants};
 
 use super::compute_pod_phase::is_sidecar;
@@ -82,7 +82,7 @@ fn closed_gates(spec: &PodSpec, conditions: &Conditions) -> Option<Condition> {
 pub(super) fn own_conditions(conditions: &Conditions, disrupts: bool) -> Conditions {
     let is_own = |known: &Condition| {
         OWN_CONDITIONS.contains(&known.kind)
-            || is_of_resize(&known.kind)
+            || is_resize_condition(&known.kind)
             || disrupts && known.kind == well_known_constants::DISRUPTION_TARGET
     };
     if conditions.0.iter().all(is_own) {

@@ -9,7 +9,7 @@ use std::sync::Arc;
 use serde_json::{Value, json};
 
 use crate::api::persistent_volume::PROVISIONED_BY;
-use crate::api::volume_attachment::name_of;
+use crate::api::volume_attachment::attachment_name;
 use crate::api::{
     Kind, Object, PersistentVolume, PersistentVolumeClaim, Pod, PodSpec, Resource as _, Str,
     VolumeAttachment,
@@ -84,7 +84,7 @@ pub(super) fn check(
     if volume.attacher().is_none() {
         return Ok(true);
     }
-    let attachment = object(Kind::VolumeAttachment, &name_of(name, &node.name))?;
+    let attachment = object(Kind::VolumeAttachment, &attachment_name(name, &node.name))?;
     let attachment = attachment.as_ref().and_then(VolumeAttachment::of);
     Ok(attachment.is_some_and(|own| own.status.attached && !own.metadata.is_terminating()))
 }

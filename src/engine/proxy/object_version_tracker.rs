@@ -1,6 +1,6 @@
 //! Tracks object versions from the watch events of a kind that has no Rust type of its own.
 
-use crate::api::{Object, ObjectKey, Stored};
+use crate::api::{Object, ObjectKey, Unstructured};
 use crate::client::Feed;
 use crate::kernel::{OrderedSet, SortedMap};
 use crate::wire::api::WatchChange;
@@ -36,7 +36,7 @@ impl Kept {
         &mut self,
         feed: Feed,
         mark: &mut Mark,
-        each: &mut dyn FnMut(&ObjectKey, Option<&Stored>),
+        each: &mut dyn FnMut(&ObjectKey, Option<&Unstructured>),
     ) {
         match feed {
             Feed::Replace { items, .. } => {
@@ -68,7 +68,7 @@ impl Kept {
         object: &Object,
         is_there: bool,
         mark: &mut Mark,
-        each: &mut dyn FnMut(&ObjectKey, Option<&Stored>),
+        each: &mut dyn FnMut(&ObjectKey, Option<&Unstructured>),
     ) {
         let Object::Stored(own) = object else { return };
         let (key, known) = (object.key(), self.0.get_or_insert_default());

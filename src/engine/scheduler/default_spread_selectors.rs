@@ -2,7 +2,9 @@
 
 use std::sync::Arc;
 
-use crate::api::{Kind, LabelSelector, Labels, ObjectKey, Operator, Pod, ReplicaSet, Requirement};
+use crate::api::{
+    Kind, LabelRequirement, LabelSelector, Labels, ObjectKey, Operator, Pod, ReplicaSet,
+};
 use crate::api::{Service, Str};
 use crate::client::SelectorIndex;
 use crate::kernel::{FixedMap, OrderedMap};
@@ -110,7 +112,7 @@ impl Selectors {
                 let known = pairs.entry(key.clone()).or_insert_with(|| value.clone());
                 if known != value {
                     let (key, values) = (key.clone(), vec![value.clone()]);
-                    expressions.push(Requirement { key, operator: Operator::In, values });
+                    expressions.push(LabelRequirement { key, operator: Operator::In, values });
                 }
             }
         }

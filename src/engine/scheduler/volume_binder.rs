@@ -6,7 +6,7 @@
 use std::sync::Arc;
 
 use crate::api::persistent_volume_claim::SELECTED_NODE;
-use crate::api::storage_capacity::{Capacity, is_tracked, wanted};
+use crate::api::storage_capacity::{Capacity, requested_bytes, tracks_capacity};
 use crate::api::{
     CSINode, Kind, Labels, ObjectKey, PersistentVolume, PersistentVolumeClaim, Pod, StorageClass,
     Str,
@@ -158,7 +158,8 @@ impl Wishes {
                 (Choice::Provision, Some(room)) if !has_volume => room.left.unwrap_or(0),
                 (Choice::Provision, _) => continue,
             };
-            classes.insert(class.clone(), (asked.saturating_add(wanted(&own.claim)), there));
+            classes
+                .insert(class.clone(), (asked.saturating_add(requested_bytes(&own.claim)), there));
         }
         classes
     }
@@ -169,7 +170,7 @@ impl Waiting {
         self.room
             .iter()
             .flatten()
-            .find(|own| own.offers(wanted(&self.claim)) && own.is_near(labels))
+            .find(|own| own.offers(requested_bytes(&self.claim)) && own.is_near(labels))
     }
 
     /// The volume that the claim gets on a machine, if any. One that is kept for it is the only one that
@@ -310,7 +311,7 @@ impl Claims {
         let driver = self.capacities.get(Kind::CSIDriver, &ObjectKey::new("", class.driver()));
         let all = self.capacities.all(Kind::CSIStorageCapacity);
         let all = all.filter_map(|own| Capacity::of(own, &class.metadata.name));
-        let room = driver.is_some_and(is_tracked).then(|| all.collect());
+        let room = driver.is_some_and(tracks_capacity).then(|| all.collect());
         let by_node = VolumesByNode::new(&volumes);
         Waiting { claim: claim.clone(), volumes, by_node, class: class.clone(), room }
     }

@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use crate::api::{Labels, Operator, PersistentVolume, Requirement, Str};
+use crate::api::{LabelRequirement, Labels, Operator, PersistentVolume, Str};
 use crate::kernel::OrderedMap;
 
 /// Places in a list of volumes, each group in ascending order.
@@ -14,7 +14,7 @@ pub(super) struct VolumesByNode {
 }
 
 /// An `In` requirement that every node near the volume meets; that on the host name if there is one.
-fn required_label(volume: &PersistentVolume) -> Option<&Requirement> {
+fn required_label(volume: &PersistentVolume) -> Option<&LabelRequirement> {
     let required = volume.spec.node_affinity.as_ref()?.required.as_ref()?;
     let [term] = required.node_selector_terms.as_slice() else { return None };
     let listed = term.match_expressions.iter().filter(|it| it.operator == Operator::In);
@@ -25,7 +25,7 @@ impl VolumesByNode {
     pub(super) fn new(volumes: &[Arc<PersistentVolume>]) -> Self {
         let mut index = VolumesByNode::default();
         for (place, volume) in volumes.iter().enumerate() {
-            let Some(Requirement { key, values, .. }) = required_label(volume) else {
+            let Some(LabelRequirement { key, values, .. }) = required_label(volume) else {
                 index.others.push(place);
                 continue;
             };

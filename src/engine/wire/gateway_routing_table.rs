@@ -3,10 +3,11 @@
 use std::sync::Arc;
 
 use crate::api::gateway::{
-    Backend, Fault, Fit, GATEWAY, GATEWAY_CLASS, GatewayRules, Grant, HTTP_ROUTE, Listener, Parent,
-    REFERENCE_GRANT, Refusal, Request, RouteRules, Rule, accepts, fault,
+    AttachmentError, BackendRefError, GATEWAY, GATEWAY_CLASS, GatewayRules, HTTP_ROUTE,
+    HttpBackendRef, HttpRouteRule, Listener, MatchScore, Parent, REFERENCE_GRANT,
+    ReferenceGrantSpec, RouteRequest, RouteRules, accepted_hostnames, backend_ref_error,
 };
-use crate::api::{Kind, Labels, Namespace, ObjectKey, PodSpec, Service, Stored, Str, Time};
+use crate::api::{Kind, Labels, Namespace, ObjectKey, PodSpec, Service, Str, Time, Unstructured};
 use crate::kernel::OrderedMap;
 
 use super::ingress_routing_table::{Led, Url};
@@ -110,7 +111,7 @@ pub struct GatewayTable {
     gateways: OrderedMap<ObjectKey, Arc<GatewayRules>>,
     /// The oldest first.
     routes: OrderedMap<(Option<Time>, ObjectKey), Arc<RouteRules>>,
-    grants: OrderedMap<ObjectKey, Arc<Grant>>,
+    grants: OrderedMap<ObjectKey, Arc<ReferenceGrantSpec>>,
     namespaces: OrderedMap<Str, Labels>,
 }
 
@@ -118,7 +119,7 @@ pub struct GatewayTable {
 #[derive(Clone, Debug)]
 pub enum Course<'t> {
     /// To this backend of the route.
-    To(Led, &'t Backend),
+    To(Led, &'t HttpBackendRef),
     /// The answer is another address.
     Elsewhere,
     /// Its rule has no backend, or none that counts.
@@ -133,7 +134,7 @@ impl GatewayTable {
     }
 
     /// An object is so from now on, or gone.
-    pub fn set(&mut self, kind: Kind, key: &ObjectKey, object: Option<&Stored>) {
+    pub fn set(&mut self, kind: Kind, key: &ObjectKey, object: Option<&Unstructured>) {
         if kind == GATEWAY_CLASS {
             let name = object.and_then(|own| own.at("/spec/controllerName")?.as_str());
             put(&mut self.classes, key.name.clone(), name.map(Str::from));
@@ -145,7 +146,11 @@ impl GatewayTable {
                 self.routes.insert((own.since, key.clone()), Arc::new(own));
             }
         } else if kind == REFERENCE_GRANT {
-            put(&mut self.grants, key.clone(), object.and_then(Grant::of).map(Arc::new));
+            put(
+                &mut self.grants,
+                key.clone(),
+                object.and_then(ReferenceGrantSpec::of).map(Arc::new),
+            );
         }
     }
 
@@ -199,20 +204,26 @@ impl GatewayTable {
         program: &GatewayProgram,
         (gateway, listener): (&GatewayRules, &Listener),
         (route, parent): (&RouteRules, &Parent),
-    ) -> Result<Vec<Str>, Option<Refusal>> {
+    ) -> Result<Vec<Str>, Option<AttachmentError>> {
         let labels = self.namespaces.get(&route.key.namespace).cloned().unwrap_or_default();
-        let hosts = accepts((&gateway.key.namespace, listener), (route, parent), &labels)?;
+        let hosts =
+            accepted_hostnames((&gateway.key.namespace, listener), (route, parent), &labels)?;
         if program.refuses(listener).is_some() { Err(None) } else { Ok(hosts) }
     }
 
     /// What is wrong with a backend of a route in `home`.
     #[must_use]
-    pub fn fault(&self, home: &Str, backend: &Backend, service: Option<&Service>) -> Option<Fault> {
+    pub fn fault(
+        &self,
+        home: &Str,
+        backend: &HttpBackendRef,
+        service: Option<&Service>,
+    ) -> Option<BackendRefError> {
         let granted = |to: &ObjectKey| {
             let mut near = self.grants.iter().filter(|(own, _)| own.namespace == to.namespace);
             near.any(|(_, own)| own.allows(home, &to.name))
         };
-        fault((home, backend), granted, service)
+        backend_ref_error((home, backend), granted, service)
     }
 
     /// Where a program sends a request; `draw` picks a number below the sum of the backends' weights.
@@ -226,8 +237,8 @@ impl GatewayTable {
         url: &Url,
         draw: impl FnOnce(u64) -> u64,
     ) -> Option<Course<'_>> {
-        let request = Request { host: &url.host, path: &url.path, headers: &url.headers };
-        let mut best: Option<(Fit, &RouteRules, &Rule)> = None;
+        let request = RouteRequest { host: &url.host, path: &url.path, headers: &url.headers };
+        let mut best: Option<(MatchScore, &RouteRules, &HttpRouteRule)> = None;
         for route in self.routes().filter(|own| own.is_for(&url.host)) {
             let hosts = self.hosts(program, route);
             for rule in &route.rules {

@@ -2,8 +2,8 @@
 
 use std::sync::Arc;
 
-use crate::api::ingress::{Backend, IngressRules, rule_for};
-use crate::api::{Kind, ObjectKey, Stored, Str, Time};
+use crate::api::ingress::{IngressBackend, IngressRules, rule_for};
+use crate::api::{Kind, ObjectKey, Str, Time, Unstructured};
 use crate::kernel::OrderedMap;
 
 use crate::programs::reference::repository;
@@ -91,7 +91,7 @@ struct Class {
 
 impl IngressTable {
     /// An Ingress has these rules from now on, or is gone.
-    pub fn set_ingress(&mut self, key: &ObjectKey, ingress: Option<&Stored>) {
+    pub fn set_ingress(&mut self, key: &ObjectKey, ingress: Option<&Unstructured>) {
         self.ingresses.retain(|(_, own), _| own != key);
         let rules =
             ingress.and_then(|own| Some((own.metadata.creation_timestamp, IngressRules::of(own)?)));
@@ -101,7 +101,7 @@ impl IngressTable {
     }
 
     /// A class is so from now on, or gone.
-    pub fn set_class(&mut self, name: &Str, class: Option<&Stored>) {
+    pub fn set_class(&mut self, name: &Str, class: Option<&Unstructured>) {
         self.classes.remove(name);
         if let Some(own) = class {
             let controller = own.at("/spec/controller").and_then(|it| it.as_str()).unwrap_or("");
@@ -133,7 +133,7 @@ impl IngressTable {
         &self,
         (controller, sees): (&str, &dyn Fn(&Str) -> bool),
         url: &Url,
-    ) -> Option<(Led, &Backend)> {
+    ) -> Option<(Led, &IngressBackend)> {
         let own = self.ingresses.values().map(AsRef::as_ref);
         let own = own.filter(|it| self.belongs(it, controller) && sees(&it.key.namespace));
         let (ingress, rule, backend) = rule_for(own, (&url.host, &url.path))?;
@@ -149,7 +149,7 @@ mod tests {
     use crate::api::Object;
     use serde_json::{Value, json};
 
-    fn stored(kind: Kind, json: Value) -> Arc<Stored> {
+    fn stored(kind: Kind, json: Value) -> Arc<Unstructured> {
         let Ok(Object::Stored(own)) = Object::from_json(kind, json) else { panic!("{kind}") };
         own
     }

@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use crate::api::network_policy::{Direction, End, PolicyRules, Port};
+use crate::api::network_policy::{ConnectionEnd, DestinationPort, PolicyDirection, PolicyRules};
 use crate::api::pod::ContainerPort;
 use crate::api::{Container, Labels, Namespace, ObjectKey, Pod, PodSpec, Str};
 use crate::kernel::{SharedMap, SortedMap};
@@ -41,7 +41,7 @@ pub struct Barred {
     /// The policy; where several speak of the pod, the first by name. None of them has a rule for it.
     pub policy: ObjectKey,
     /// Whether it was to leave the pod, or to enter it.
-    pub direction: Direction,
+    pub direction: PolicyDirection,
     /// Whether it was the question for a name, to the cluster's DNS.
     pub by_name: bool,
 }
@@ -131,9 +131,9 @@ impl Policies {
             return None;
         }
         let of = self.pod(&target.pod);
-        let port = Port { number: target.port, protocol: &target.protocol, of };
-        let to = of.map_or(End::Address(&target.address), |pod| self.end(pod));
-        self.bars(Direction::Egress, own, (&to, &port))
+        let port = DestinationPort { number: target.port, protocol: &target.protocol, of };
+        let to = of.map_or(ConnectionEnd::Address(&target.address), |pod| self.end(pod));
+        self.bars(PolicyDirection::Egress, own, (&to, &port))
     }
 
     /// The policy that keeps a connection of `from` from entering the pod `own`.
@@ -141,21 +141,22 @@ impl Policies {
     pub fn bars_entering(&self, own: &Pod, target: &Target, from: &Caller) -> Option<Barred> {
         let own = self.newest(own);
         let key = own.metadata.key();
-        let port = Port { number: target.port, protocol: &target.protocol, of: Some(own) };
+        let port =
+            DestinationPort { number: target.port, protocol: &target.protocol, of: Some(own) };
         let mut somebody = Pod::default();
         let from = match from {
             Caller::Pod(from) if *from == key => return None,
             Caller::Pod(from) => {
                 // Whoever is not known yet has an address that no rule names.
-                self.pod(from).map_or(End::Address(""), |pod| self.end(pod))
+                self.pod(from).map_or(ConnectionEnd::Address(""), |pod| self.end(pod))
             }
-            Caller::Address(address) => End::Address(address),
+            Caller::Address(address) => ConnectionEnd::Address(address),
             Caller::Somebody => {
                 somebody.metadata.namespace = key.namespace.clone();
                 self.end(&somebody)
             }
         };
-        self.bars(Direction::Ingress, own, (&from, &port))
+        self.bars(PolicyDirection::Ingress, own, (&from, &port))
     }
 
     /// The policy that keeps a pod from asking the cluster's DNS for a name.
@@ -164,27 +165,27 @@ impl Policies {
     #[must_use]
     pub fn bars_names(&self, own: &Pod) -> Option<Barred> {
         let own = self.newest(own);
-        let port = Port { number: 53, protocol: "UDP", of: Some(&self.dns) };
-        let leaves = || self.bars(Direction::Egress, own, (&self.end(&self.dns), &port));
-        let enters = || self.bars(Direction::Ingress, &self.dns, (&self.end(own), &port));
+        let port = DestinationPort { number: 53, protocol: "UDP", of: Some(&self.dns) };
+        let leaves = || self.bars(PolicyDirection::Egress, own, (&self.end(&self.dns), &port));
+        let enters = || self.bars(PolicyDirection::Ingress, &self.dns, (&self.end(own), &port));
         leaves().or_else(enters).map(|barred| Barred { by_name: true, ..barred })
     }
 
     /// A pod on its node's network has no address of its own: it counts as the node.
-    fn end<'a>(&'a self, pod: &'a Pod) -> End<'a> {
+    fn end<'a>(&'a self, pod: &'a Pod) -> ConnectionEnd<'a> {
         const UNKNOWN: &Labels = &Labels::EMPTY;
         if pod.spec.host_network {
-            return End::Address(&pod.status.host_ip);
+            return ConnectionEnd::Address(&pod.status.host_ip);
         }
-        End::Pod(pod, self.namespaces.get(&pod.metadata.namespace).unwrap_or(UNKNOWN))
+        ConnectionEnd::Pod(pod, self.namespaces.get(&pod.metadata.namespace).unwrap_or(UNKNOWN))
     }
 
     /// The first policy that isolates `own` in a direction, where none lets it talk to `other`.
     fn bars(
         &self,
-        direction: Direction,
+        direction: PolicyDirection,
         own: &Pod,
-        (other, port): (&End<'_>, &Port<'_>),
+        (other, port): (&ConnectionEnd<'_>, &DestinationPort<'_>),
     ) -> Option<Barred> {
         let home = &own.metadata.namespace;
         if own.spec.host_network {

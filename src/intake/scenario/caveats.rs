@@ -36,7 +36,7 @@ use super::scalar_types::ObjectRef;
 use super::schema::Traffic;
 use crate::api::persistent_volume_claim::class_of_template;
 use crate::api::service::ServiceType;
-use crate::api::storage_capacity::{Capacity, is_tracked};
+use crate::api::storage_capacity::{Capacity, tracks_capacity};
 use crate::api::{Kind, Object, PersistentVolumeClaim, Resource as _, StorageClass};
 use crate::kernel::OrderedSet;
 use crate::programs::Catalog;
@@ -259,7 +259,7 @@ fn drivers(
 fn awaits_capacity(class: &StorageClass, objects: &Objects<'_>) -> bool {
     let mut published = objects.of_kind(Kind::CSIStorageCapacity);
     class.waits()
-        && objects.named(Kind::CSIDriver, ("", &class.driver())).is_some_and(is_tracked)
+        && objects.named(Kind::CSIDriver, ("", &class.driver())).is_some_and(tracks_capacity)
         && published.all(|own| Capacity::of(own, &class.metadata.name).is_none())
 }
 

@@ -7,7 +7,7 @@ mod external_entry_point;
 
 use std::sync::Arc;
 
-use crate::api::resource_claims::Offer;
+use crate::api::resource_claims::DriverDevices;
 use crate::api::{Object, ObjectMeta, Service, Taint};
 use crate::cluster::Version;
 use crate::cluster::{DEFAULT_ZONE, NodeSpec, Snapshot};
@@ -127,7 +127,7 @@ pub struct NodePlan {
     /// Taints; shared by the machines of a group.
     pub taints: Arc<[Taint]>,
     /// Devices; shared by the machines of a group.
-    pub devices: Arc<[Offer]>,
+    pub devices: Arc<[DriverDevices]>,
     /// What runs its containers.
     pub runtime: RuntimeName,
     /// The whole machine, where it is one of a dump.
@@ -300,7 +300,7 @@ impl ClusterPlan {
             let labels = group.labels.into_iter().map(|(key, value)| (key.value, value.value));
             let labels: Arc<OrderedMap<String, String>> = Arc::new(labels.collect());
             let taints: Arc<[Taint]> = group.taints.into_iter().map(|taint| taint.value).collect();
-            let devices: Arc<[Offer]> = offers(&group.devices).into();
+            let devices: Arc<[DriverDevices]> = offers(&group.devices).into();
             let machine = |name: &String| NodePlan {
                 name: name.clone(),
                 cpu_milli: group.cpu.0,

@@ -1,7 +1,7 @@
 //! The fields that name the network rules that a request or a program encountered.
 
 use crate::api::Kind;
-use crate::api::network_policy::Direction;
+use crate::api::network_policy::PolicyDirection;
 use crate::wire::ingress_routing_table::Led;
 use crate::wire::network_policy_table::Barred;
 
@@ -22,8 +22,8 @@ pub(super) fn led_by(told: FactFields, led: Option<&Led>) -> FactFields {
 pub(super) fn barred_by(told: FactFields, barred: Option<&Barred>) -> FactFields {
     let Some(Barred { policy, direction, by_name }) = barred else { return told };
     let direction = match direction {
-        Direction::Ingress => "Ingress",
-        Direction::Egress => "Egress",
+        PolicyDirection::Ingress => "Ingress",
+        PolicyDirection::Egress => "Egress",
     };
     let told = told.with("policy", policy).with("direction", direction);
     if *by_name { told.with("asks", "dns") } else { told }

@@ -4,7 +4,7 @@
 use crate::Catalog;
 use crate::Model;
 use crate::api::Container;
-use crate::api::pod_env::UNTOLD;
+use crate::api::pod_env::REDACTED_VALUE;
 use crate::api::pod_probes::Probe;
 use crate::catalog_rule_types::Dependency;
 use crate::kernel::Span;
@@ -41,7 +41,7 @@ fn is_alone(container: &Container, server: &Dependency, sight: ServiceLookup<'_>
         return false;
     }
     let told = told.map_or(server.host.as_str(), |own| own.value.as_str());
-    if told.is_empty() || told == UNTOLD || told.contains("$(") {
+    if told.is_empty() || told == REDACTED_VALUE || told.contains("$(") {
         return false;
     }
     // If the port is told by a value that is unknown (0), only the name is looked up.

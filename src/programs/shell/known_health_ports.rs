@@ -4,7 +4,7 @@
 use crate::Catalog;
 use crate::Model;
 use crate::api::Container;
-use crate::api::pod_env::UNTOLD;
+use crate::api::pod_env::REDACTED_VALUE;
 use crate::api::pod_probes::HttpGetAction;
 use crate::reference::{tag, version};
 
@@ -161,7 +161,8 @@ pub(super) fn said<'a>(container: &'a Container, name: &str) -> Option<&'a str> 
     if !name.starts_with('-') {
         // Of two variables with one name the last counts.
         let own = container.env.iter().rev().find(|own| own.name == name)?;
-        let is_known = own.value_from.is_none() && own.value != UNTOLD && !own.value.contains("$(");
+        let is_known =
+            own.value_from.is_none() && own.value != REDACTED_VALUE && !own.value.contains("$(");
         return Some(if is_known { own.value.as_str() } else { "" });
     }
     let all = container.command.iter().chain(&container.args);

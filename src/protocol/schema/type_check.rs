@@ -2,7 +2,7 @@
 //!
 //! Simplified: of several errors the first by field name is reported, not the first in the text.
 
-use prova_api::quantity::{Parts, Quantity, QuantityError};
+use prova_api::quantity::{Quantity, QuantityError, QuantityParts};
 use serde_json::Value;
 
 use super::builtin_type_table::Type;
@@ -96,7 +96,7 @@ fn go_type(shape: &Type) -> String {
 /// Source: kubernetes/apimachinery:pkg/api/resource/quantity.go `parseQuantityString`.
 fn check_quantity(text: &str) -> Result<(), String> {
     let text = text.trim();
-    let parts = Parts::split(text).ok().filter(|_| !text.is_empty());
+    let parts = QuantityParts::split(text).ok().filter(|_| !text.is_empty());
     let suffix = parts.ok_or_else(|| QuantityError.to_string())?.suffix;
     let is_known = text.parse::<Quantity>().is_ok()
         || suffix.strip_prefix(['e', 'E']).is_some_and(|own| own.parse::<i64>().is_ok());

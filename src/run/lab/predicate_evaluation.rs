@@ -12,9 +12,9 @@ use crate::api::Object;
 use crate::api::ObjectKey;
 use crate::api::Pod;
 use crate::api::PodPhase;
-use crate::api::Progress;
 use crate::api::Str;
-use crate::api::rbac::{Caller, Policy, Target};
+use crate::api::WorkloadProgress;
+use crate::api::rbac::{RbacPolicy, RbacUser, RequestTarget};
 use crate::kernel::{OrderedSet, SimTime};
 use crate::observe::Model;
 use crate::observe::Observation;
@@ -140,17 +140,17 @@ fn encrypted(of: &ObjectRef, model: &Model) -> (bool, String) {
 
 /// What roles and bindings allow now.
 #[must_use]
-pub fn policy_of(model: &Model) -> Policy {
+pub fn policy_of(model: &Model) -> RbacPolicy {
     let kinds = [Kind::Role, Kind::ClusterRole, Kind::RoleBinding, Kind::ClusterRoleBinding];
-    Policy::stored(kinds.into_iter().flat_map(|kind| model.all(kind)))
+    RbacPolicy::stored(kinds.into_iter().flat_map(|kind| model.all(kind)))
 }
 
 /// What a rule would name: `pods/log`, `deployments.apps`, or `deployments` for short; or a path that is
 /// no resource, `/healthz`.
 #[must_use]
-pub fn rule_target(written: &str) -> Target<'_> {
+pub fn rule_target(written: &str) -> RequestTarget<'_> {
     if written.starts_with('/') {
-        return Target::Url(written);
+        return RequestTarget::Url(written);
     }
     let (named, subresource) = written.split_once('/').unwrap_or((written, ""));
     let known = || Kind::ALL.into_iter().find(|kind| kind.plural() == named);
@@ -158,7 +158,7 @@ pub fn rule_target(written: &str) -> Target<'_> {
         Some(parts) => parts,
         None => (named, known().map_or("", |kind| kind.group())),
     };
-    Target::Resource { group, resource, subresource, name: "" }
+    RequestTarget::Resource { group, resource, subresource, name: "" }
 }
 
 /// Whether roles and bindings let somebody do something: `yes` or `no`, as `kubectl auth can-i` says.
@@ -181,17 +181,17 @@ pub fn can(what: &Access, model: &Model) -> (bool, String) {
     let is_known = what.user != "system:anonymous";
     groups.push(if is_known { "system:authenticated" } else { "system:unauthenticated" }.into());
     let (namespace, target) = match rule_target(&what.resource) {
-        Target::Resource { group, resource, subresource, .. } => {
+        RequestTarget::Resource { group, resource, subresource, .. } => {
             // A RoleBinding says nothing of what is in no namespace, but for its own namespace.
             let is_it = |kind: &Kind| kind.plural() == resource && kind.group() == group;
             let kind = Kind::ALL.into_iter().find(is_it).filter(|kind| *kind != Kind::Namespace);
             let is_inside = kind.is_none_or(|kind| kind.is_namespaced());
-            let target = Target::Resource { group, resource, subresource, name: &what.name };
+            let target = RequestTarget::Resource { group, resource, subresource, name: &what.name };
             (if is_inside { what.namespace.as_str() } else { "" }, target)
         }
-        path @ Target::Url(_) => ("", path),
+        path @ RequestTarget::Url(_) => ("", path),
     };
-    let (policy, caller) = (policy_of(model), Caller { name: &what.user, groups: &groups });
+    let (policy, caller) = (policy_of(model), RbacUser { name: &what.user, groups: &groups });
     let found = policy.allows(caller, namespace, (&what.verb, target));
     (found.is_some(), found.map_or("no".to_owned(), |binding| format!("yes: {binding}")))
 }
@@ -276,7 +276,7 @@ fn is_ready(object: &Object) -> bool {
 /// Source: kubernetes/kubectl:pkg/polymorphichelpers/rollout_status.go.
 fn rolled_out(object: &Object) -> Evaluation {
     if let Some(it) = object.progress() {
-        let Progress { wanted, have, updated, available, .. } = it;
+        let WorkloadProgress { wanted, have, updated, available, .. } = it;
         let text = format!("updated {updated}/{wanted}, available {available}, total {have}");
         return (it.rolled_out, text);
     }

@@ -7,7 +7,7 @@ use serde::de;
 use super::deserializer::Cx;
 use super::value_path::Path;
 use super::{Node, Value};
-use crate::api::quantity::{Parts, Quantity};
+use crate::api::quantity::{Quantity, QuantityParts};
 use crate::diagnostic::{Arg, Diagnostic};
 use crate::did_you_mean::nearest;
 use crate::source::Span;
@@ -195,7 +195,7 @@ pub(super) fn wrong_type(cx: &mut Cx<'_>, (node, path): (&Node, &Path<'_>), expe
 ///
 /// Source: kubernetes/apimachinery:pkg/api/resource/quantity.go (the grammar in its comment).
 pub(super) fn is_quantity(text: &str) -> bool {
-    let Ok(parts) = Parts::split(text) else { return false };
+    let Ok(parts) = QuantityParts::split(text) else { return false };
     let has_digit = text.trim_end_matches(parts.suffix).contains(|ch: char| ch.is_ascii_digit());
     let exponent_digits = parts.suffix.bytes().filter(u8::is_ascii_digit).count();
     has_digit && exponent_digits < 4 && text.parse::<Quantity>().is_ok()

@@ -85,7 +85,7 @@ fn a_server_makes_the_usual_roles_where_they_are_missing() {
     else {
         panic!("no list");
     };
-    let usual = rbac::usual().iter().filter(|own| own.kind() == Kind::ClusterRole);
+    let usual = rbac::bootstrap_objects().iter().filter(|own| own.kind() == Kind::ClusterRole);
     assert_eq!(items.len(), usual.count());
     // Who administers a cluster, kubeadm says, and nobody has run it here.
     assert_eq!(code(stage.call((0, 0), ADMIN, list())), 403);

@@ -1,6 +1,8 @@
 //! `k8s/cel`: expressions, and what they come to or why they fail.
 
-use prova::api::cel::{Check, Decision, Expression, Own, Special, Value, Variables};
+use prova::api::cel::{
+    AuthorizerCheck, AuthorizerDecision, Expression, OpaqueValue, Value, VariableTypes, Variables,
+};
 use serde_json::Value as Json;
 
 use super::case::{Case, same, text_or};
@@ -15,12 +17,12 @@ struct Named<'a> {
 impl Variables for Named<'_> {
     fn get(&self, name: &str) -> Option<Result<Value, String>> {
         if name == "authorizer" {
-            return Some(Ok(Special::Check(Check::default()).into()));
+            return Some(Ok(OpaqueValue::Check(AuthorizerCheck::default()).into()));
         }
         self.own.get(name).map(|own| Ok(Value::from(own)))
     }
 
-    fn decide(&self, check: &Check, verb: &str) -> Decision {
+    fn decide(&self, check: &AuthorizerCheck, verb: &str) -> AuthorizerDecision {
         let account = check.account.as_ref().map(|(namespace, name)| format!("{namespace}:{name}"));
         let asked = serde_json::json!({
             "account": account.unwrap_or_default(), "path": check.path, "group": check.group,
@@ -29,7 +31,7 @@ impl Variables for Named<'_> {
         });
         let fits = |(field, own): (&String, &Json)| asked.get(field) == Some(own);
         let allowed = self.allowed.as_object().is_some_and(|all| all.iter().all(fits));
-        Decision { allowed, reason: String::new() }
+        AuthorizerDecision { allowed, reason: String::new() }
     }
 }
 
@@ -54,7 +56,7 @@ pub(crate) fn run(case: &Case) -> Result<(), String> {
                 .extend(named.own.as_object().into_iter().flatten().map(|(name, _)| name.as_str()));
             let unknown = expression.undeclared(&names);
             let unknown = unknown.map(|name| format!("undeclared reference to '{name}'"));
-            match unknown.or_else(|| expression.mismatch(&Own::new())) {
+            match unknown.or_else(|| expression.mismatch(&VariableTypes::new())) {
                 Some(why) => failed(wanted, &why),
                 None => same("refused", &false, &wanted.is_some()),
             }

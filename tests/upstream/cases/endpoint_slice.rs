@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use prova::api::service::{Endpoint, EndpointPort};
-use prova::api::service_traffic::{Hints, Place};
+use prova::api::service_traffic::{HintTarget, Hints};
 use prova::api::well_known_constants::LABEL_ZONE;
 use prova::api::{EndpointSlice, Kind, Labels, Node, Object, Pod, Resource, Service, Str};
 use prova::controllers::endpoint_slice::changes_since_sync::Extent;
@@ -105,7 +105,7 @@ fn end(value: &Value) -> Endpoint {
 
 /// `[[zones], [nodes]]`; null: none.
 fn shown(hints: &Hints) -> Value {
-    let names = |places: &[Place]| -> Vec<String> {
+    let names = |places: &[HintTarget]| -> Vec<String> {
         places.iter().map(|place| place.name.to_string()).collect()
     };
     if hints.is_empty() { Value::Null } else { json!([names(hints.zones()), names(hints.nodes())]) }

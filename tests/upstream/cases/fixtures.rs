@@ -2,13 +2,13 @@
 
 use std::sync::Arc;
 
-use prova::api::node_selector::FieldError;
+use prova::api::node_selector::NodeSelectorError;
 use prova::api::pod::{
     Affinity, NodeAffinity, NodeSelector, NodeSelectorTerm, PreferredSchedulingTerm,
     ResourceRequirements,
 };
 use prova::api::{
-    Container, Labels, Node, ObjectMeta, Operator, Pod, PodSpec, Quantity, Requirement,
+    Container, LabelRequirement, Labels, Node, ObjectMeta, Operator, Pod, PodSpec, Quantity,
     ResourceList, Str, Taint, TaintEffect, Toleration, Uid,
 };
 use prova::scheduler::cluster_snapshot::Snapshot;
@@ -163,16 +163,16 @@ pub(crate) fn tolerations(value: &Value) -> Result<Vec<Toleration>, String> {
 pub(crate) fn requirement(
     parts: (&Value, &Value, &Value),
     path: &str,
-) -> Result<Requirement, FieldError> {
+) -> Result<LabelRequirement, NodeSelectorError> {
     let (key, operator, values) = parts;
     let operator = Operator::named(operator.as_str().unwrap_or(""))
         .ok_or_else(|| prova::api::node_selector::unsupported_operator(path))?;
-    Ok(Requirement { key: text(key), operator, values: list(values).map(text).collect() })
+    Ok(LabelRequirement { key: text(key), operator, values: list(values).map(text).collect() })
 }
 
 /// A term with `expressions` and `fields`, each `[key, operator, values]`.
 pub(crate) fn term(value: &Value) -> Result<NodeSelectorTerm, String> {
-    let all = |part: &Value| -> Result<Vec<Requirement>, String> {
+    let all = |part: &Value| -> Result<Vec<LabelRequirement>, String> {
         let one = |item: &Value| requirement((&item[0], &item[1], &item[2]), "");
         list(part).map(|item| one(item).map_err(|e| format!("{e:?}"))).collect()
     };

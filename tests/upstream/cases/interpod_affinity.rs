@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use prova::api::pod::{Affinity, PodSpec};
 use prova::api::pod_affinity::{PodAffinity, PodAffinityTerm, WeightedPodAffinityTerm};
-use prova::api::{LabelSelector, Pod, Requirement};
+use prova::api::{LabelRequirement, LabelSelector, Pod};
 use prova::scheduler::cluster_snapshot::Snapshot;
 use prova::scheduler::fit_error::Rejection;
 use prova::scheduler::framework::{FilterPlugin, PreFiltered, ScorePlugin};
@@ -144,7 +144,7 @@ fn term(value: &Value) -> Result<PodAffinityTerm, String> {
         if !value.is_array() {
             return Ok(None);
         }
-        let one = |item: &Value| -> Result<Requirement, String> {
+        let one = |item: &Value| -> Result<LabelRequirement, String> {
             fixtures::requirement((&item[0], &item[1], &item[2]), "").map_err(|e| format!("{e:?}"))
         };
         let match_expressions = fixtures::list(value).map(one).collect::<Result<_, _>>()?;

@@ -4,7 +4,8 @@ use std::sync::Arc;
 
 use prova::api::label_selector_parser::Selector;
 use prova::api::node_selector::{
-    FieldError, RequiredNodeAffinity, checked_requirement, preferred_errors, preferred_weight,
+    NodeSelectorError, RequiredNodeAffinity, checked_requirement, preferred_errors,
+    preferred_weight,
 };
 use prova::api::pod::{NodeAffinity as Affinity, PodSpec};
 use prova::api::{Labels, Pod};
@@ -53,7 +54,7 @@ fn matched(case: &Case) -> Result<(), String> {
     same("match", &Some(required && suits), &case.expect()["match"].as_bool())
 }
 
-fn same_errors(found: &[FieldError], wanted: &Value) -> Result<(), String> {
+fn same_errors(found: &[NodeSelectorError], wanted: &Value) -> Result<(), String> {
     let found: Vec<(&str, &str)> = found.iter().map(|e| (e.field.as_str(), e.kind)).collect();
     let wanted: Vec<(&str, &str)> =
         fixtures::list(wanted).map(|e| (text_or(e, "field", ""), text_or(e, "kind", ""))).collect();
@@ -115,7 +116,7 @@ fn requirements(case: &Case) -> Result<(), String> {
         let wanted = fixtures::requirement((&item[0], &item[1], &item[2]), &path)?;
         checked_requirement(&wanted, &path)
     };
-    let read: Result<Vec<_>, FieldError> =
+    let read: Result<Vec<_>, NodeSelectorError> =
         fixtures::list(&case.input()["requirements"]).enumerate().map(read).collect();
     let mut found = match (read, expect.get("error")) {
         (Err(error), Some(wanted)) => {

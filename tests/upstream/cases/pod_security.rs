@@ -1,8 +1,8 @@
 //! `k8s/pod_security`: what a namespace demands of its pods, and in what a pod breaks it.
 
 use prova::api::pod_security::{
-    Level, Policy, Standard, Violation, changes_images, fill_volumes, violations, warnings,
-    wrong_labels,
+    NamespacePolicy, PodSecurityViolation, SecurityLevel, Standard, changes_images,
+    default_volume_sources, existing_pod_warnings, label_errors, violations,
 };
 use prova::api::{Kind, Labels, Object, Pod, Resource};
 use serde_json::{Value, json};
@@ -45,11 +45,11 @@ fn number(value: &Value, otherwise: u32) -> u32 {
     value.as_u64().and_then(|own| own.try_into().ok()).unwrap_or(otherwise)
 }
 
-fn found(input: &Value, pod: &Value, version: Option<u32>) -> Vec<Violation> {
+fn found(input: &Value, pod: &Value, version: Option<u32>) -> Vec<PodSecurityViolation> {
     let level = match text_or(input, "level", "baseline") {
-        "restricted" => Level::Restricted,
-        "privileged" => Level::Privileged,
-        _ => Level::Baseline,
+        "restricted" => SecurityLevel::Restricted,
+        "privileged" => SecurityLevel::Privileged,
+        _ => SecurityLevel::Baseline,
     };
     violations(pod, Standard { level, version }, number(&input["newest"], NEWEST))
 }
@@ -72,7 +72,7 @@ fn standard(input: &Value, expect: &Value) -> Result<(), String> {
     let versions: Vec<Option<u32>> =
         if bounds.is_array() { versions.map(Some).collect() } else { vec![None] };
     let mut pod = input["pod"].clone();
-    fill_volumes(&mut pod);
+    default_volume_sources(&mut pod);
     for version in versions {
         let broken = found(input, &pod, version);
         let reasons: Vec<&str> = broken.iter().map(|own| own.reason).collect();
@@ -87,8 +87,8 @@ fn standard(input: &Value, expect: &Value) -> Result<(), String> {
 }
 
 fn policy(input: &Value, expect: &Value) -> Result<(), String> {
-    let (policy, errors) = Policy::read(&labels(&input["labels"])?);
-    let Policy { enforce, audit, warn } = policy;
+    let (policy, errors) = NamespacePolicy::read(&labels(&input["labels"])?);
+    let NamespacePolicy { enforce, audit, warn } = policy;
     for (mode, standard) in [("enforce", enforce), ("audit", audit), ("warn", warn)] {
         same(mode, &standard.to_string().as_str(), &text_or(expect, mode, "privileged:latest"))?;
     }
@@ -99,11 +99,12 @@ fn policy(input: &Value, expect: &Value) -> Result<(), String> {
 fn namespace(input: &Value, expect: &Value) -> Result<(), String> {
     let now = labels(&input["labels"])?;
     let before = input.get("old").map(labels).transpose()?;
-    let errors = wrong_labels(&now, before.as_ref());
+    let errors = label_errors(&now, before.as_ref());
     let error = errors.first().map_or("", |own| own.detail.as_str());
     same("error", &error, &text_or(expect, "error", ""))?;
-    let now = Policy::read(&now).0;
-    let is_stricter = before.is_some_and(|old| now.is_stricter_than(&Policy::read(&old).0));
+    let now = NamespacePolicy::read(&now).0;
+    let is_stricter =
+        before.is_some_and(|old| now.is_stricter_than(&NamespacePolicy::read(&old).0));
     let looks = errors.is_empty() && is_stricter;
     same("looks at pods", &Some(looks), &expect["looks"].as_bool())?;
     if !looks {
@@ -116,7 +117,7 @@ fn namespace(input: &Value, expect: &Value) -> Result<(), String> {
     let reasons = |pod: &Pod| {
         pod.metadata.annotations.get("error").map(ToString::to_string).unwrap_or_default()
     };
-    let said = warnings(("test", now.enforce), &pods, bound, reasons);
+    let said = existing_pod_warnings(("test", now.enforce), &pods, bound, reasons);
     same("warnings", &json!(said), &expect["warnings"])
 }
 

@@ -1,7 +1,7 @@
 //! `k8s/quantity`: parsing, canonical form, arithmetic.
 
 use prova::api::Quantity;
-use prova::api::quantity::{Format, Parts};
+use prova::api::quantity::{Format, QuantityParts};
 use serde_json::Value;
 
 use super::case::{Case, same, text_or};
@@ -12,7 +12,8 @@ pub(crate) fn run(case: &Case) -> Result<(), String> {
     match case.kind() {
         "parse" => parse(text_or(input, "text", ""), expect),
         "split" => {
-            let parts = Parts::split(text_or(input, "text", "")).map_err(|e| e.to_string())?;
+            let parts =
+                QuantityParts::split(text_or(input, "text", "")).map_err(|e| e.to_string())?;
             let got = serde_json::json!({
                 "positive": parts.positive, "integer": parts.integer,
                 "fraction": parts.fraction, "suffix": parts.suffix,

@@ -1,6 +1,6 @@
 //! `k8s/rbac`: what rules allow, whom bindings mean, and which rules cover others.
 
-use prova::api::rbac::{Caller, Policy, PolicyRule, Target, uncovered};
+use prova::api::rbac::{PolicyRule, RbacPolicy, RbacUser, RequestTarget, uncovered_rules};
 use prova::api::{Kind, Object, Str};
 use serde_json::{Value, json};
 
@@ -20,11 +20,11 @@ fn read<T: for<'de> serde::Deserialize<'de>>(value: &Value) -> Result<T, String>
     T::deserialize(value).map_err(|why| why.to_string())
 }
 
-fn target(request: &Value) -> Target<'_> {
+fn target(request: &Value) -> RequestTarget<'_> {
     let text = |field: &str| request[field].as_str().unwrap_or_default();
     match request["path"].as_str() {
-        Some(path) => Target::Url(path),
-        None => Target::Resource {
+        Some(path) => RequestTarget::Url(path),
+        None => RequestTarget::Resource {
             group: text("group"),
             resource: text("resource"),
             subresource: text("subresource"),
@@ -44,7 +44,7 @@ fn rule_match(case: &Case) -> Result<(), String> {
 
 fn covers(case: &Case) -> Result<(), String> {
     let rules = |field: &str| read::<Vec<PolicyRule>>(&case.input()[field]);
-    let left = uncovered(&rules("owner")?, &rules("servant")?);
+    let left = uncovered_rules(&rules("owner")?, &rules("servant")?);
     same("covered", &Some(left.is_empty()), &case.expect()["covered"].as_bool())?;
     same("uncovered", &left, &read(&case.expect()["uncovered"])?)
 }
@@ -73,12 +73,12 @@ fn authorize(case: &Case) -> Result<(), String> {
         });
         objects.push(made(kind, binding)?);
     }
-    let policy = Policy::of(&objects);
+    let policy = RbacPolicy::of(&objects);
     for (field, expected) in [("allow_requests", true), ("deny_requests", false)] {
         for request in case.input()[field].as_array().into_iter().flatten() {
             let text = |field: &str| request[field].as_str().unwrap_or_default();
             let groups: Vec<Str> = read(&request["groups"])?;
-            let caller = Caller { name: text("user"), groups: &groups };
+            let caller = RbacUser { name: text("user"), groups: &groups };
             let found = policy.allows(caller, text("namespace"), (text("verb"), target(request)));
             if found.is_some() != expected {
                 return Err(format!("{request}: allowed {}", !expected));

@@ -2,7 +2,7 @@
 //! backs off.
 
 use prova::api::pod::PodSpec;
-use prova::api::{Labels, Rest, Str};
+use prova::api::{Labels, RawFields, Str};
 use prova::scheduler::fit_error::{FitError, Reason};
 use prova::scheduler::framework::FilterPlugin;
 use prova::scheduler::plugins::node_resources_fit::NodeResourcesFit;
@@ -31,7 +31,7 @@ pub(crate) fn run(case: &Case) -> Result<(), String> {
 }
 
 fn spec(pod: &Value) -> Result<PodSpec, String> {
-    let mut rest = Rest::default();
+    let mut rest = RawFields::default();
     // What the pod states as a whole.
     rest.set("resources", pod.get("resources").cloned());
     Ok(PodSpec {

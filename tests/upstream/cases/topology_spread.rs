@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use prova::api::meta::Time;
 use prova::api::pod::{NodeSelector, NodeSelectorTerm, PodSpec, TopologySpreadConstraint};
-use prova::api::{LabelSelector, Node, ObjectKey, Operator, Pod, Requirement, Service, Str};
+use prova::api::{LabelRequirement, LabelSelector, Node, ObjectKey, Operator, Pod, Service, Str};
 use prova::kernel::OrderedMap;
 use prova::scheduler::cluster_snapshot::Snapshot;
 use prova::scheduler::framework::{FilterPlugin, PreFiltered, ScorePlugin};
@@ -170,7 +170,7 @@ fn label_selector(value: &Value) -> Result<Option<LabelSelector>, String> {
     };
     for key in keys {
         let operator = Operator::Exists;
-        selector.match_expressions.push(Requirement { key, operator, values: Vec::new() });
+        selector.match_expressions.push(LabelRequirement { key, operator, values: Vec::new() });
     }
     for item in fixtures::list(&value["matchExpressions"]) {
         let (key, op, values) = if item.is_array() {

@@ -116,9 +116,9 @@ fn object(input: &Value, expect: &Value) -> Result<(), String> {
     let errors = match input.get("update_from") {
         Some(old) => {
             let old = read(old, false).map_err(|e| e.to_string())?;
-            validation::update(&new, &old)
+            validation::validate_update(&new, &old)
         }
-        None => validation::create(&new),
+        None => validation::validate_create(&new),
     };
     if expect["valid"] == true {
         return same("errors", &errors, &Vec::new());

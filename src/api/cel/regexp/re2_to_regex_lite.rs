@@ -1,24 +1,24 @@
 //! Translates Go's RE2 syntax to `regex-lite` syntax.
 //!
-//! Both speak nearly one language. They differ in what needs a `\` (`{`, or `-` and `[` in a set), in
-//! `\Q…\E`, in octal numbers, and in what is an error. Groups lose their names: nobody asks for them.
+//! The two syntaxes differ in which characters need escaping (`{`, or `-` and `[` in a class), in `\Q…\E`, in
+//! octal escapes and in their errors. Group names are dropped because they are not used.
 //!
-//! Simplified: any long name counts as a script of Unicode; with `(?i)` only letters of ASCII have two
-//! forms; how deep groups may lie in one another is up to the crate.
+//! Simplified: any long name is accepted as a Unicode script, `(?i)` only folds ASCII case, and the nesting
+//! limit is that of `regex-lite`.
 //! Source: golang/go:src/regexp/syntax/parse.go.
 
-/// Begins what Go says of a pattern that it cannot read.
-pub(super) const FAILED: &str = "error parsing regexp";
+/// The prefix of Go's regexp syntax errors.
+pub(super) const ERROR_PREFIX: &str = "error parsing regexp";
 
-/// A part may be repeated so often, together with what repeats the part that it belongs to.
+/// The maximum repeat count. Nested counts are multiplied.
 const REPEATS_MAX: u32 = 1_000;
 
 const BAD_FLAGS: &str = "invalid or unsupported Perl syntax";
 const BAD_NAME: &str = "invalid named capture";
 const BAD_RANGE: &str = "invalid character class range";
 
-/// Classes that are one letter behind a `\`, as parts of a set.
-const CLASSES: [(&str, &str); 6] = [
+/// The Perl character classes and their expansions inside brackets.
+const PERL_CLASSES: [(&str, &str); 6] = [
     ("\\d", "\\d"),
     ("\\D", "\\D"),
     ("\\s", "\\t\\n\\x0C\\r\\x20"),
@@ -27,14 +27,14 @@ const CLASSES: [(&str, &str); 6] = [
     ("\\W", "\\W"),
 ];
 
-/// Classes that a set can name: `[[:alpha:]]`.
-const NAMED: [&str; 14] = [
+/// The names of POSIX classes such as `[[:alpha:]]`.
+const POSIX_CLASSES: [&str; 14] = [
     "alnum", "alpha", "ascii", "blank", "cntrl", "digit", "graph", "lower", "print", "punct",
     "space", "upper", "word", "xdigit",
 ];
 
-/// Kinds of letters in Unicode: the first letter of their name, and those that can follow.
-const KINDS: [(char, &str); 7] = [
+/// The first letter of each Unicode general category, and its possible second letters.
+const UNICODE_CATEGORIES: [(char, &str); 7] = [
     ('C', "cfnos"),
     ('L', "Clmotu"),
     ('M', "cen"),
@@ -44,84 +44,81 @@ const KINDS: [(char, &str); 7] = [
     ('Z', "lps"),
 ];
 
-/// A group while it is read.
 #[derive(Clone, Copy, Default)]
-struct Group {
-    /// How often the last thing in it is repeated; none when there is none.
-    last: Option<u32>,
-    /// The same for that which is repeated most.
-    most: u32,
+struct GroupState {
+    /// The repeat count of the last atom, or `None` if there is no atom yet.
+    last_repeats: Option<u32>,
+    /// The highest repeat count of any atom in the group.
+    max_repeats: u32,
 }
 
-struct Reader<'a> {
-    whole: &'a str,
-    /// What is still to be read.
+struct RegexTranslator<'a> {
+    pattern: &'a str,
     rest: &'a str,
     out: String,
-    group: Group,
-    /// The groups around it.
-    around: Vec<Group>,
-    /// The text from the sign of repetition on that stands right before `rest`.
-    repeated: Option<&'a str>,
-    /// Whether it has classes of Unicode.
-    is_beyond: bool,
+    group: GroupState,
+    /// The enclosing groups.
+    outer: Vec<GroupState>,
+    /// If the previous token was a repetition operator, the input starting at that operator.
+    last_repeat: Option<&'a str>,
+    has_unicode_class: bool,
 }
 
-/// The pattern for the crate; none when it has classes of Unicode, which are not simulated.
+/// Returns the `regex-lite` pattern, or `None` if it uses Unicode classes, which are not simulated.
 ///
-/// Errors: in Go's words.
-pub(super) fn translated(text: &str) -> Result<Option<String>, String> {
-    let mut reader = Reader {
-        whole: text,
+/// Errors: a syntax error, with Go's message.
+pub(super) fn translate(text: &str) -> Result<Option<String>, String> {
+    let mut translator = RegexTranslator {
+        pattern: text,
         rest: text,
         out: String::new(),
-        group: Group::default(),
-        around: Vec::new(),
-        repeated: None,
-        is_beyond: false,
+        group: GroupState::default(),
+        outer: Vec::new(),
+        last_repeat: None,
+        has_unicode_class: false,
     };
-    while let Some(letter) = reader.rest.chars().next() {
-        reader.step(letter)?;
+    while let Some(ch) = translator.rest.chars().next() {
+        translator.parse_next(ch)?;
     }
-    if !reader.around.is_empty() {
-        return Err(failed("missing closing )", text));
+    if !translator.outer.is_empty() {
+        return Err(syntax_error("missing closing )", text));
     }
-    Ok((!reader.is_beyond).then_some(reader.out))
+    Ok((!translator.has_unicode_class).then_some(translator.out))
 }
 
-fn failed(why: &str, text: &str) -> String {
-    format!("{FAILED}: {why}: `{text}`")
+fn syntax_error(reason: &str, text: &str) -> String {
+    format!("{ERROR_PREFIX}: {reason}: `{text}`")
 }
 
-impl<'a> Reader<'a> {
-    fn step(&mut self, letter: char) -> Result<(), String> {
-        let before = self.repeated.take();
-        match letter {
-            '(' => self.open()?,
+impl<'a> RegexTranslator<'a> {
+    fn parse_next(&mut self, ch: char) -> Result<(), String> {
+        let before = self.last_repeat.take();
+        match ch {
+            '(' => self.parse_group()?,
             ')' => {
-                let around = self.around.pop();
-                let around = around.ok_or_else(|| failed("unexpected )", self.whole))?;
-                let inner = std::mem::replace(&mut self.group, around);
+                let outer = self.outer.pop();
+                let outer = outer.ok_or_else(|| syntax_error("unexpected )", self.pattern))?;
+                let inner = std::mem::replace(&mut self.group, outer);
                 self.skip(1);
-                self.add(")", inner.most.max(1));
+                self.push_atom(")", inner.max_repeats.max(1));
             }
             '|' => {
                 self.skip(1);
                 self.out.push('|');
-                self.group.last = None;
+                self.group.last_repeats = None;
             }
-            '[' => self.set()?,
-            '*' | '+' | '?' => self.repeat(before, 1, None)?,
-            '{' => match counted(self.rest) {
-                Some((length, least, most)) => self.repeat(before, length, Some((least, most)))?,
-                None => self.letter(letter),
+            '[' => self.parse_bracket_class()?,
+            '*' | '+' | '?' => self.parse_repeat(before, 1, None)?,
+            '{' => match parse_repeat_count(self.rest) {
+                Some((length, min, max)) => self.parse_repeat(before, length, Some((min, max)))?,
+                None => self.push_literal(ch),
             },
-            '\\' => self.escape()?,
+            '\\' => self.parse_escape()?,
             '^' | '$' | '.' => {
                 self.skip(1);
-                self.add(letter.encode_utf8(&mut [0; 4]), 1);
+                self.push_atom(ch.encode_utf8(&mut [0; 4]), 1);
             }
-            _ => self.letter(letter),
+            _ => self.push_literal(ch),
         }
         Ok(())
     }
@@ -130,131 +127,130 @@ impl<'a> Reader<'a> {
         self.rest = &self.rest[length..];
     }
 
-    /// Something that can be repeated.
-    fn add(&mut self, text: &str, times: u32) {
+    /// Appends an element that a repetition operator can apply to.
+    fn push_atom(&mut self, text: &str, times: u32) {
         self.out.push_str(text);
-        self.group.last = Some(times);
-        self.group.most = self.group.most.max(times);
+        self.group.last_repeats = Some(times);
+        self.group.max_repeats = self.group.max_repeats.max(times);
     }
 
-    /// A letter that stands for itself.
-    fn letter(&mut self, letter: char) {
-        self.skip(letter.len_utf8());
-        self.add(&spelled(letter), 1);
+    fn push_literal(&mut self, ch: char) {
+        self.skip(ch.len_utf8());
+        self.push_atom(&quote_char(ch), 1);
     }
 
-    /// `counts`: the least and the most, if the sign says them.
-    fn repeat(
+    /// `counts` holds the minimum and maximum of a `{n,m}` operator.
+    fn parse_repeat(
         &mut self,
         before: Option<&'a str>,
         length: usize,
         counts: Option<(u32, Option<u32>)>,
     ) -> Result<(), String> {
         let start = self.rest;
-        let too_often = |text: &str| Err(failed("invalid repeat count", text));
-        let (least, most) = counts.unwrap_or((0, Some(1)));
-        if least.max(most.unwrap_or(0)) > REPEATS_MAX || most.is_some_and(|most| most < least) {
-            return too_often(&start[..length]);
+        let bad_count = |text: &str| Err(syntax_error("invalid repeat count", text));
+        let (min, max) = counts.unwrap_or((0, Some(1)));
+        if min.max(max.unwrap_or(0)) > REPEATS_MAX || max.is_some_and(|max| max < min) {
+            return bad_count(&start[..length]);
         }
-        let own = &start[..length + usize::from(start[length..].starts_with('?'))];
+        let operator = &start[..length + usize::from(start[length..].starts_with('?'))];
         if let Some(first) = before {
-            let both = &first[..first.len() - start.len() + own.len()];
-            return Err(failed("invalid nested repetition operator", both));
+            let both = &first[..first.len() - start.len() + operator.len()];
+            return Err(syntax_error("invalid nested repetition operator", both));
         }
-        let Some(inner) = self.group.last else {
-            return Err(failed("missing argument to repetition operator", own));
+        let Some(inner) = self.group.last_repeats else {
+            return Err(syntax_error("missing argument to repetition operator", operator));
         };
-        let times = inner.saturating_mul(most.unwrap_or(least.max(1)));
-        if least.max(most.unwrap_or(0)) >= 2 && times > REPEATS_MAX {
-            return too_often(own);
+        let times = inner.saturating_mul(max.unwrap_or(min.max(1)));
+        if min.max(max.unwrap_or(0)) >= 2 && times > REPEATS_MAX {
+            return bad_count(operator);
         }
-        self.skip(own.len());
-        self.add(own, times);
-        self.repeated = Some(start);
+        self.skip(operator.len());
+        self.push_atom(operator, times);
+        self.last_repeat = Some(start);
         Ok(())
     }
 
-    fn enter(&mut self, text: &str) {
+    fn enter_group(&mut self, text: &str) {
         self.out.push_str(text);
-        self.around.push(std::mem::take(&mut self.group));
+        self.outer.push(std::mem::take(&mut self.group));
     }
 
-    /// `(`, `(?i:`, `(?P<name>`.
-    fn open(&mut self) -> Result<(), String> {
+    /// Parses `(`, `(?i:` or `(?P<name>`.
+    fn parse_group(&mut self) -> Result<(), String> {
         let text = self.rest;
         let Some(inner) = text.strip_prefix("(?") else {
             self.skip(1);
-            self.enter("(?:");
+            self.enter_group("(?:");
             return Ok(());
         };
         let named = inner.strip_prefix("P<").or_else(|| inner.strip_prefix('<'));
-        let Some(named) = named.filter(|own| !own.is_empty()) else { return self.flags() };
-        let end = named.find('>').ok_or_else(|| failed(BAD_NAME, text))?;
+        let Some(named) = named.filter(|name| !name.is_empty()) else { return self.parse_flags() };
+        let end = named.find('>').ok_or_else(|| syntax_error(BAD_NAME, text))?;
         let length = text.len() - named.len() + end + 1;
-        let fits = |own: u8| own == b'_' || own.is_ascii_alphanumeric();
-        if end == 0 || !named[..end].bytes().all(fits) {
-            return Err(failed(BAD_NAME, &text[..length]));
+        let is_word = |byte: u8| byte == b'_' || byte.is_ascii_alphanumeric();
+        if end == 0 || !named[..end].bytes().all(is_word) {
+            return Err(syntax_error(BAD_NAME, &text[..length]));
         }
         self.skip(length);
-        self.enter("(?:");
+        self.enter_group("(?:");
         Ok(())
     }
 
-    /// `(?i)`, `(?s-i:`: from here on, or for a group.
-    fn flags(&mut self) -> Result<(), String> {
+    /// Parses inline flags such as `(?i)`, or group flags such as `(?s-i:`.
+    fn parse_flags(&mut self) -> Result<(), String> {
         let text = self.rest;
         let (mut on, mut off) = (String::new(), None::<String>);
-        for (place, letter) in text.char_indices().skip(2) {
-            match letter {
-                'i' | 'm' | 's' | 'U' => off.as_mut().unwrap_or(&mut on).push(letter),
+        for (index, ch) in text.char_indices().skip(2) {
+            match ch {
+                'i' | 'm' | 's' | 'U' => off.as_mut().unwrap_or(&mut on).push(ch),
                 '-' if off.is_none() => off = Some(String::new()),
-                ':' | ')' if off.as_ref().is_none_or(|own| !own.is_empty()) => {
+                ':' | ')' if off.as_ref().is_none_or(|flags| !flags.is_empty()) => {
                     let off = off.unwrap_or_default();
-                    // The crate wants each only once.
-                    let all = |wanted: &dyn Fn(char) -> bool| -> String {
-                        "imsU".chars().filter(|own| wanted(*own)).collect()
+                    // `regex-lite` rejects duplicate flags.
+                    let select = |keep: &dyn Fn(char) -> bool| -> String {
+                        "imsU".chars().filter(|ch| keep(*ch)).collect()
                     };
-                    let on = all(&|own| on.contains(own) && !off.contains(own));
-                    let off = all(&|own| off.contains(own));
+                    let on = select(&|ch| on.contains(ch) && !off.contains(ch));
+                    let off = select(&|ch| off.contains(ch));
                     let sign = if off.is_empty() { "" } else { "-" };
-                    self.skip(place + 1);
-                    if letter == ':' {
-                        self.enter(&format!("(?{on}{sign}{off}:"));
+                    self.skip(index + 1);
+                    if ch == ':' {
+                        self.enter_group(&format!("(?{on}{sign}{off}:"));
                     } else if !on.is_empty() || !off.is_empty() {
                         self.out.push_str(&format!("(?{on}{sign}{off})"));
                     }
                     return Ok(());
                 }
-                _ => return Err(failed(BAD_FLAGS, &text[..place + letter.len_utf8()])),
+                _ => return Err(syntax_error(BAD_FLAGS, &text[..index + ch.len_utf8()])),
             }
         }
-        Err(failed(BAD_FLAGS, text))
+        Err(syntax_error(BAD_FLAGS, text))
     }
 
-    /// What begins with a `\` outside of sets.
-    fn escape(&mut self) -> Result<(), String> {
+    /// Parses an escape sequence outside of brackets.
+    fn parse_escape(&mut self) -> Result<(), String> {
         let text = self.rest;
         if let Some(quoted) = text.strip_prefix("\\Q") {
             let (quoted, rest) = quoted.split_once("\\E").unwrap_or((quoted, ""));
-            quoted.chars().for_each(|own| self.add(&spelled(own), 1));
+            quoted.chars().for_each(|ch| self.push_atom(&quote_char(ch), 1));
             self.rest = rest;
-        } else if ["\\A", "\\b", "\\B", "\\z"].iter().any(|own| text.starts_with(own)) {
+        } else if ["\\A", "\\b", "\\B", "\\z"].iter().any(|prefix| text.starts_with(prefix)) {
             self.skip(2);
-            self.add(&format!("(?:{})", &text[..2]), 1);
-        } else if let Some(class) = self.class()? {
-            self.add(&format!("[{class}]"), 1);
+            self.push_atom(&format!("(?:{})", &text[..2]), 1);
+        } else if let Some(class) = self.parse_class_escape()? {
+            self.push_atom(&format!("[{class}]"), 1);
         } else {
-            let (letter, length) = escaped(text)?;
+            let (ch, length) = decode_escape(text)?;
             self.skip(length);
-            self.add(&spelled(letter), 1);
+            self.push_atom(&quote_char(ch), 1);
         }
         Ok(())
     }
 
-    /// `\d` or `\p{Greek}` as a part of a set; none when something else comes.
-    fn class(&mut self) -> Result<Option<&'static str>, String> {
+    /// Parses a class such as `\d` or `\p{Greek}`, if present, and returns its form inside brackets.
+    fn parse_class_escape(&mut self) -> Result<Option<&'static str>, String> {
         let text = self.rest;
-        if let Some((_, parts)) = CLASSES.iter().find(|(own, _)| text.starts_with(own)) {
+        if let Some((_, parts)) = PERL_CLASSES.iter().find(|(prefix, _)| text.starts_with(prefix)) {
             self.skip(2);
             return Ok(Some(*parts));
         }
@@ -262,144 +258,143 @@ impl<'a> Reader<'a> {
             return Ok(None);
         };
         let length = if name.starts_with('{') {
-            3 + name.find('}').ok_or_else(|| failed(BAD_RANGE, text))?
+            3 + name.find('}').ok_or_else(|| syntax_error(BAD_RANGE, text))?
         } else {
             2 + name.chars().next().map_or(0, char::len_utf8)
         };
         let name = text[2..length].trim_start_matches('{').trim_end_matches('}');
-        if !is_kind(name.strip_prefix('^').unwrap_or(name)) {
-            return Err(failed(BAD_RANGE, &text[..length]));
+        if !is_unicode_class(name.strip_prefix('^').unwrap_or(name)) {
+            return Err(syntax_error(BAD_RANGE, &text[..length]));
         }
         self.skip(length);
-        self.is_beyond = true;
+        self.has_unicode_class = true;
         Ok(Some(""))
     }
 
-    /// `[^a-z]`.
-    fn set(&mut self) -> Result<(), String> {
-        let whole = self.rest;
-        let is_turned = whole.starts_with("[^");
-        self.skip(1 + usize::from(is_turned));
-        let mut out = String::from(if is_turned { "[^" } else { "[" });
-        // A `]` right at the beginning is one of the letters.
+    /// Parses a class such as `[^a-z]`.
+    fn parse_bracket_class(&mut self) -> Result<(), String> {
+        let pattern = self.rest;
+        let negated = pattern.starts_with("[^");
+        self.skip(1 + usize::from(negated));
+        let mut out = String::from(if negated { "[^" } else { "[" });
+        // A leading `]` is a literal.
         let mut is_first = true;
         while is_first || !self.rest.starts_with(']') {
             is_first = false;
-            out.push_str(&self.part(whole)?);
+            out.push_str(&self.parse_class_item(pattern)?);
         }
         self.skip(1);
         out.push(']');
-        self.add(&out, 1);
+        self.push_atom(&out, 1);
         Ok(())
     }
 
-    /// One part of a set: `a`, `a-z`, `\d`, `[:alpha:]`.
-    fn part(&mut self, whole: &str) -> Result<String, String> {
+    /// Parses one item of a class: `a`, `a-z`, `\d` or `[:alpha:]`.
+    fn parse_class_item(&mut self, pattern: &str) -> Result<String, String> {
         let text = self.rest;
-        if let Some(end) = text.strip_prefix("[:").and_then(|own| own.find(":]")) {
+        if let Some(end) = text.strip_prefix("[:").and_then(|rest| rest.find(":]")) {
             let name = &text[2..2 + end];
-            let own = &text[..end + 4];
-            if !NAMED.contains(&name.strip_prefix('^').unwrap_or(name)) {
-                return Err(failed(BAD_RANGE, own));
+            let class = &text[..end + 4];
+            if !POSIX_CLASSES.contains(&name.strip_prefix('^').unwrap_or(name)) {
+                return Err(syntax_error(BAD_RANGE, class));
             }
-            self.skip(own.len());
-            return Ok(own.to_owned());
-        }
-        if let Some(class) = self.class()? {
+            self.skip(class.len());
             return Ok(class.to_owned());
         }
-        let first = self.member(whole)?;
+        if let Some(class) = self.parse_class_escape()? {
+            return Ok(class.to_owned());
+        }
+        let first = self.parse_class_char(pattern)?;
         if !self.rest.starts_with('-') || self.rest.len() < 2 || self.rest.starts_with("-]") {
-            return Ok(spelled(first));
+            return Ok(quote_char(first));
         }
         self.skip(1);
-        let last = self.member(whole)?;
+        let last = self.parse_class_char(pattern)?;
         if last < first {
-            return Err(failed(BAD_RANGE, &text[..text.len() - self.rest.len()]));
+            return Err(syntax_error(BAD_RANGE, &text[..text.len() - self.rest.len()]));
         }
-        Ok(format!("{}-{}", spelled(first), spelled(last)))
+        Ok(format!("{}-{}", quote_char(first), quote_char(last)))
     }
 
-    fn member(&mut self, whole: &str) -> Result<char, String> {
-        let letter = self.rest.chars().next();
-        let letter = letter.ok_or_else(|| failed("missing closing ]", whole))?;
-        let (letter, length) =
-            if letter == '\\' { escaped(self.rest)? } else { (letter, letter.len_utf8()) };
+    fn parse_class_char(&mut self, pattern: &str) -> Result<char, String> {
+        let ch = self.rest.chars().next();
+        let ch = ch.ok_or_else(|| syntax_error("missing closing ]", pattern))?;
+        let (ch, length) = if ch == '\\' { decode_escape(self.rest)? } else { (ch, ch.len_utf8()) };
         self.skip(length);
-        Ok(letter)
+        Ok(ch)
     }
 }
 
-/// A letter that means nothing but itself, wherever it stands.
-fn spelled(letter: char) -> String {
-    if letter.is_ascii() && !letter.is_ascii_alphanumeric() {
-        format!("\\x{{{:X}}}", u32::from(letter))
+/// Escapes a character so that it is a literal in any context.
+fn quote_char(ch: char) -> String {
+    if ch.is_ascii() && !ch.is_ascii_alphanumeric() {
+        format!("\\x{{{:X}}}", u32::from(ch))
     } else {
-        letter.to_string()
+        ch.to_string()
     }
 }
 
-/// Whether Unicode has letters of this kind.
-fn is_kind(name: &str) -> bool {
-    let mut letters = name.chars();
-    let first = letters.next();
-    let known = KINDS.iter().find(|(own, _)| Some(*own) == first);
-    match (letters.next(), letters.next()) {
-        (None, _) => known.is_some(),
-        (Some(second), None) => known.is_some_and(|(_, others)| others.contains(second)),
-        _ => first.is_some_and(|own| own.is_ascii_uppercase()),
+fn is_unicode_class(name: &str) -> bool {
+    let mut chars = name.chars();
+    let first = chars.next();
+    let category = UNICODE_CATEGORIES.iter().find(|(ch, _)| Some(*ch) == first);
+    match (chars.next(), chars.next()) {
+        (None, _) => category.is_some(),
+        (Some(second), None) => category.is_some_and(|(_, others)| others.contains(second)),
+        _ => first.is_some_and(|ch| ch.is_ascii_uppercase()),
     }
 }
 
-/// `{2,3}`: its length, the least and the most; none when it is only text.
-fn counted(text: &str) -> Option<(usize, u32, Option<u32>)> {
+/// Parses `{2,3}` into its length, minimum and maximum. Returns `None` if it is literal text.
+fn parse_repeat_count(text: &str) -> Option<(usize, u32, Option<u32>)> {
     let end = text.find('}')?;
-    let number = |own: &str| {
-        let is_plain = own == "0" || !own.starts_with('0');
-        let is_number = !own.is_empty() && own.bytes().all(|digit| digit.is_ascii_digit());
-        (is_number && is_plain).then(|| own.parse().unwrap_or(u32::MAX))
+    let number = |digits: &str| {
+        let is_canonical = digits == "0" || !digits.starts_with('0');
+        let is_number = !digits.is_empty() && digits.bytes().all(|digit| digit.is_ascii_digit());
+        (is_number && is_canonical).then(|| digits.parse().unwrap_or(u32::MAX))
     };
-    let (least, most) = match text[1..end].split_once(',') {
+    let (min, max) = match text[1..end].split_once(',') {
         None => (number(&text[1..end])?, Some(number(&text[1..end])?)),
-        Some((least, "")) => (number(least)?, None),
-        Some((least, most)) => (number(least)?, Some(number(most)?)),
+        Some((min, "")) => (number(min)?, None),
+        Some((min, max)) => (number(min)?, Some(number(max)?)),
     };
-    Some((end + 1, least, most))
+    Some((end + 1, min, max))
 }
 
-/// The letter that an escape stands for, and how long the escape is.
-fn escaped(text: &str) -> Result<(char, usize), String> {
-    let Some(letter) = text.chars().nth(1) else {
-        return Err(failed("trailing backslash at end of expression", ""));
+/// Returns the escaped character and the length of the escape sequence.
+fn decode_escape(text: &str) -> Result<(char, usize), String> {
+    let Some(ch) = text.chars().nth(1) else {
+        return Err(syntax_error("trailing backslash at end of expression", ""));
     };
-    let wrong = |end: usize| {
-        let end = text.char_indices().map(|(place, _)| place).find(|place| *place >= end);
-        Err(failed("invalid escape sequence", &text[..end.unwrap_or(text.len())]))
+    let invalid = |end: usize| {
+        let end = text.char_indices().map(|(index, _)| index).find(|index| *index >= end);
+        Err(syntax_error("invalid escape sequence", &text[..end.unwrap_or(text.len())]))
     };
-    let read = |digits: &str, base: u32| {
-        let number = u32::from_str_radix(digits, base).ok().filter(|own| *own <= 0x0010_FFFF);
-        // Halves of letters fit nothing, and neither does this.
-        number.map(|own| char::from_u32(own).unwrap_or(char::REPLACEMENT_CHARACTER))
+    let decode = |digits: &str, base: u32| {
+        let number = u32::from_str_radix(digits, base).ok().filter(|code| *code <= 0x0010_FFFF);
+        // Surrogates never match, so substitute the replacement character.
+        number.map(|code| char::from_u32(code).unwrap_or(char::REPLACEMENT_CHARACTER))
     };
-    let plain = match letter {
+    let decoded = match ch {
         '0'..='7' => {
-            let is_octal = |own: &u8| (b'0'..=b'7').contains(own);
+            let is_octal = |byte: &u8| (b'0'..=b'7').contains(byte);
             let count = text.bytes().skip(1).take(3).take_while(is_octal).count();
-            // `\1` would be what a group has found.
-            let found = read(&text[1..=count], 8).filter(|_| letter == '0' || count > 1);
-            return found.map_or_else(|| wrong(2), |own| Ok((own, 1 + count)));
+            // `\1` would be a backreference.
+            let found = decode(&text[1..=count], 8).filter(|_| ch == '0' || count > 1);
+            return found.map_or_else(|| invalid(2), |ch| Ok((ch, 1 + count)));
         }
         'x' if text[2..].starts_with('{') => {
             let end = text.find('}').unwrap_or(text.len());
             let digits = &text[3..end];
-            let is_hex = digits.bytes().all(|own| own.is_ascii_hexdigit()) && end < text.len();
-            let found = read(digits, 16).filter(|_| is_hex);
-            return found.map_or_else(|| wrong(end + 1), |own| Ok((own, end + 1)));
+            let is_hex = digits.bytes().all(|byte| byte.is_ascii_hexdigit()) && end < text.len();
+            let found = decode(digits, 16).filter(|_| is_hex);
+            return found.map_or_else(|| invalid(end + 1), |ch| Ok((ch, end + 1)));
         }
         'x' => {
-            let digits = text.get(2..4).filter(|own| own.bytes().all(|it| it.is_ascii_hexdigit()));
-            let found = digits.and_then(|own| read(own, 16));
-            return found.map_or_else(|| wrong(4), |own| Ok((own, 4)));
+            let digits =
+                text.get(2..4).filter(|digits| digits.bytes().all(|byte| byte.is_ascii_hexdigit()));
+            let found = digits.and_then(|digits| decode(digits, 16));
+            return found.map_or_else(|| invalid(4), |ch| Ok((ch, 4)));
         }
         'a' => '\u{7}',
         'f' => '\u{C}',
@@ -407,8 +402,8 @@ fn escaped(text: &str) -> Result<(char, usize), String> {
         'r' => '\r',
         't' => '\t',
         'v' => '\u{B}',
-        _ if letter.is_ascii() && !letter.is_ascii_alphanumeric() => letter,
-        _ => return wrong(1 + letter.len_utf8()),
+        _ if ch.is_ascii() && !ch.is_ascii_alphanumeric() => ch,
+        _ => return invalid(1 + ch.len_utf8()),
     };
-    Ok((plain, 2))
+    Ok((decoded, 2))
 }

@@ -6,117 +6,120 @@
 
 use serde::Deserialize;
 
-use super::{Backend, GROUP, spec};
+use super::{GROUP, HttpBackendRef, parse_spec};
 use crate::api::service::ServiceType;
-use crate::api::{ObjectKey, Service, Stored, Str};
+use crate::api::{ObjectKey, Service, Str, Unstructured};
 
-/// Why requests cannot go to a backend: they get the answer 500.
+/// The reason that a backend reference is invalid. Requests to it get status 500.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Fault {
-    /// It is in another namespace, where no ReferenceGrant allows it.
+pub enum BackendRefError {
+    /// The backend is in another namespace, and no ReferenceGrant allows it.
     RefNotPermitted,
-    /// It is no Service.
+    /// The backend is not a Service.
     InvalidKind,
     /// There is no such Service, or it has no such port.
     BackendNotFound,
-    /// The port does not speak TCP.
+    /// The port's protocol is not TCP.
     UnsupportedProtocol,
 }
 
-impl Fault {
+impl BackendRefError {
     /// The reason of the condition `ResolvedRefs`.
     #[must_use]
     pub const fn reason(self) -> &'static str {
         match self {
-            Fault::RefNotPermitted => "RefNotPermitted",
-            Fault::InvalidKind => "InvalidKind",
-            Fault::BackendNotFound => "BackendNotFound",
-            Fault::UnsupportedProtocol => "UnsupportedProtocol",
+            BackendRefError::RefNotPermitted => "RefNotPermitted",
+            BackendRefError::InvalidKind => "InvalidKind",
+            BackendRefError::BackendNotFound => "BackendNotFound",
+            BackendRefError::UnsupportedProtocol => "UnsupportedProtocol",
         }
     }
 }
 
-/// Whom a ReferenceGrant lets lead into its namespace.
+/// The cross-namespace references that a ReferenceGrant allows.
 #[derive(Clone, Debug, Default, Deserialize)]
 #[serde(default)]
-pub struct Grant {
-    from: Vec<Granted>,
-    to: Vec<Granted>,
+#[serde(rename = "Grant")]
+pub struct ReferenceGrantSpec {
+    from: Vec<GrantPeer>,
+    to: Vec<GrantPeer>,
 }
 
 #[derive(Clone, Debug, Default, Deserialize)]
 #[serde(default)]
-struct Granted {
+#[serde(rename = "Granted")]
+struct GrantPeer {
     group: Str,
     kind: Str,
     namespace: Str,
     name: Option<Str>,
 }
 
-impl Grant {
-    /// A stored ReferenceGrant; none when it has another shape.
+impl ReferenceGrantSpec {
+    /// Parses a stored ReferenceGrant. Returns `None` if it is malformed.
     #[must_use]
-    pub fn of(grant: &Stored) -> Option<Self> {
-        spec(grant)
+    pub fn of(grant: &Unstructured) -> Option<Self> {
+        parse_spec(grant)
     }
 
-    /// Whether HTTPRoutes of a namespace may lead to a Service here.
+    /// Whether HTTPRoutes in `route_ns` may reference a Service in the grant's namespace.
     #[must_use]
-    pub fn allows(&self, home: &str, service: &str) -> bool {
-        let is_from =
-            |own: &Granted| own.group == GROUP && own.kind == "HTTPRoute" && own.namespace == home;
-        let is_to = |own: &Granted| {
-            let is_named = own.name.as_ref().is_none_or(|own| own == service);
-            own.group.is_empty() && own.kind == "Service" && is_named
+    pub fn allows(&self, route_ns: &str, service: &str) -> bool {
+        let is_from = |peer: &GrantPeer| {
+            peer.group == GROUP && peer.kind == "HTTPRoute" && peer.namespace == route_ns
+        };
+        let is_to = |peer: &GrantPeer| {
+            let is_named = peer.name.as_ref().is_none_or(|name| name == service);
+            peer.group.is_empty() && peer.kind == "Service" && is_named
         };
         self.from.iter().any(is_from) && self.to.iter().any(is_to)
     }
 }
 
-impl Backend {
-    /// The Service, as a route in `home` means it.
+impl HttpBackendRef {
+    /// Returns the key of the Service. Its namespace defaults to `route_ns`.
     #[must_use]
-    pub fn service(&self, home: &Str) -> ObjectKey {
-        let namespace = self.namespace.clone().unwrap_or_else(|| home.clone());
+    pub fn service(&self, route_ns: &Str) -> ObjectKey {
+        let namespace = self.namespace.clone().unwrap_or_else(|| route_ns.clone());
         ObjectKey::new(namespace, self.name.clone())
     }
 
-    /// Whether it is a Service at all.
+    /// Whether the backend refers to a Service.
     #[must_use]
     pub fn is_service(&self) -> bool {
         self.group.is_empty() && self.kind == "Service"
     }
 
-    /// Its port.
+    /// Returns the backend's port, or 0 if unset.
     #[must_use]
     pub fn port(&self) -> i32 {
         self.port.unwrap_or_default()
     }
 }
 
-/// What is wrong with a backend of a route in `home`; none when requests can go there. `granted` says
-/// whether a ReferenceGrant allows it, which is asked only across namespaces.
+/// Validates a backend of a route in `route_ns`. For cross-namespace references, `granted` checks for a
+/// ReferenceGrant.
 ///
-/// Simplified: nobody looks at the port's `appProtocol`.
+/// Simplified: the port's `appProtocol` is ignored.
 #[must_use]
-pub fn fault(
-    (home, backend): (&Str, &Backend),
+pub fn backend_ref_error(
+    (route_ns, backend): (&Str, &HttpBackendRef),
     granted: impl FnOnce(&ObjectKey) -> bool,
     service: Option<&Service>,
-) -> Option<Fault> {
-    let key = backend.service(home);
-    if key.namespace != *home && !granted(&key) {
-        return Some(Fault::RefNotPermitted);
+) -> Option<BackendRefError> {
+    let key = backend.service(route_ns);
+    if key.namespace != *route_ns && !granted(&key) {
+        return Some(BackendRefError::RefNotPermitted);
     }
     if !backend.is_service() {
-        return Some(Fault::InvalidKind);
+        return Some(BackendRefError::InvalidKind);
     }
-    let service = service.filter(|own| own.spec.kind != ServiceType::ExternalName);
-    let ports = service.map(|own| own.spec.ports.iter()).into_iter().flatten();
-    match ports.into_iter().find(|own| Some(own.port) == backend.port) {
-        None => Some(Fault::BackendNotFound),
+    let service = service.filter(|service| service.spec.kind != ServiceType::ExternalName);
+    let ports = service.map(|service| service.spec.ports.iter()).into_iter().flatten();
+    match ports.into_iter().find(|port| Some(port.port) == backend.port) {
+        None => Some(BackendRefError::BackendNotFound),
         Some(port) if !matches!(port.protocol.as_str(), "" | "TCP") => {
-            Some(Fault::UnsupportedProtocol)
+            Some(BackendRefError::UnsupportedProtocol)
         }
         Some(_) => None,
     }
@@ -130,39 +133,43 @@ mod tests {
     use serde_json::{Value, json};
 
     #[test]
-    fn a_namespace_says_who_may_lead_into_it() {
-        let of = |kind: &str, namespace: &str, to: Value| {
+    fn reference_grant_matches_source_and_target() {
+        let check = |kind: &str, namespace: &str, to: Value| {
             let from = json!([{"group": GROUP, "kind": kind, "namespace": namespace}]);
             let grant = stored(REFERENCE_GRANT, "g", json!({"from": from, "to": to}));
-            Grant::of(&grant).expect("a grant").allows("shop", "cart")
+            ReferenceGrantSpec::of(&grant).expect("a grant").allows("shop", "cart")
         };
         let services = json!([{"group": "", "kind": "Service"}]);
-        assert!(of("HTTPRoute", "shop", services.clone()));
-        assert!(!of("Gateway", "shop", services.clone()) && !of("HTTPRoute", "other", services));
+        assert!(check("HTTPRoute", "shop", services.clone()));
+        assert!(
+            !check("Gateway", "shop", services.clone()) && !check("HTTPRoute", "other", services)
+        );
         let named = |name: &str| json!([{"group": "", "kind": "Service", "name": name}]);
-        assert!(of("HTTPRoute", "shop", named("cart")) && !of("HTTPRoute", "shop", named("bank")));
+        assert!(
+            check("HTTPRoute", "shop", named("cart")) && !check("HTTPRoute", "shop", named("bank"))
+        );
     }
 
     #[test]
-    fn a_backend_is_a_port_of_a_service_that_may_be_led_to() {
+    fn backend_must_be_a_permitted_tcp_service_port() {
         let ports = json!([{"port": 80}, {"port": 53, "protocol": "UDP"}]);
         let object = Object::from_json(Kind::Service, json!({"spec": {"ports": ports}}));
         let object = object.expect("a Service");
         let service = object.as_kind::<Service>().expect("a Service");
-        let of = |backend: Value, granted: bool, is_there: bool| {
-            let backend: Backend = serde_json::from_value(backend).expect("a backend");
-            let service = is_there.then_some(service.as_ref());
-            fault((&"shop".into(), &backend), |_| granted, service)
+        let check = |backend: Value, granted: bool, exists: bool| {
+            let backend: HttpBackendRef = serde_json::from_value(backend).expect("a backend");
+            let service = exists.then_some(service.as_ref());
+            backend_ref_error((&"shop".into(), &backend), |_| granted, service)
         };
-        let own = |port: i32| json!({"name": "cart", "port": port});
-        assert_eq!(of(own(80), false, true), None);
-        assert_eq!(of(own(80), false, false), Some(Fault::BackendNotFound));
-        assert_eq!(of(own(81), false, true), Some(Fault::BackendNotFound));
-        assert_eq!(of(own(53), false, true), Some(Fault::UnsupportedProtocol));
-        let far = json!({"name": "cart", "namespace": "other", "port": 80});
-        assert_eq!(of(far.clone(), false, true), Some(Fault::RefNotPermitted));
-        assert_eq!(of(far, true, true), None);
+        let local = |port: i32| json!({"name": "cart", "port": port});
+        assert_eq!(check(local(80), false, true), None);
+        assert_eq!(check(local(80), false, false), Some(BackendRefError::BackendNotFound));
+        assert_eq!(check(local(81), false, true), Some(BackendRefError::BackendNotFound));
+        assert_eq!(check(local(53), false, true), Some(BackendRefError::UnsupportedProtocol));
+        let foreign = json!({"name": "cart", "namespace": "other", "port": 80});
+        assert_eq!(check(foreign.clone(), false, true), Some(BackendRefError::RefNotPermitted));
+        assert_eq!(check(foreign, true, true), None);
         let bucket = json!({"group": "storage.example", "kind": "Bucket", "name": "cart"});
-        assert_eq!(of(bucket, true, true), Some(Fault::InvalidKind));
+        assert_eq!(check(bucket, true, true), Some(BackendRefError::InvalidKind));
     }
 }

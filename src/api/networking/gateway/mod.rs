@@ -1,7 +1,7 @@
-//! The Gateway API: Gateways and the route rules that lead external clients to Services.
+//! The Gateway API: Gateways and the rules that route external traffic to Services.
 //!
-//! Its kinds are custom ones. A cluster knows none of them until somebody installs their definitions,
-//! and nobody acts on them until a controller runs.
+//! These are custom kinds. They exist only after their CRDs are installed, and have no effect until a
+//! controller runs.
 //!
 //! | file | what lives there |
 //! |---|---|
@@ -21,22 +21,25 @@ use serde_json::{Value, json};
 
 use crate::api::json_deserializer;
 use crate::api::kind::CustomKind;
-use crate::api::kind_metadata::{Facts, facts};
-use crate::api::{Kind, LabelSelector, ObjectKey, Stored, Str, Time};
+use crate::api::kind_metadata::{KindMetadata, facts};
+use crate::api::{Kind, LabelSelector, ObjectKey, Str, Time, Unstructured};
 
-pub use backend_refs::{Fault, Grant, fault};
-pub use route_attachment::{Refusal, accepts};
-pub use route_matching::{Fit, Match, Request};
+pub use backend_refs::{BackendRefError, ReferenceGrantSpec, backend_ref_error};
+pub use route_attachment::{AttachmentError, accepted_hostnames};
+pub use route_matching::{HttpRouteMatch, MatchScore, RouteRequest};
+
+#[doc(hidden)]
+pub use crate::aliases::networking_gateway::*;
 
 /// The API group.
 pub const GROUP: &str = "gateway.networking.k8s.io";
 
-const fn custom(facts: &'static Facts) -> Kind {
+const fn custom_kind(facts: &'static KindMetadata) -> Kind {
     Kind::Custom(CustomKind::known(facts))
 }
 
-/// Which controller acts on Gateways of this class.
-pub const GATEWAY_CLASS: Kind = custom(&facts!(
+/// The GatewayClass kind, which selects the controller of a Gateway.
+pub const GATEWAY_CLASS: Kind = custom_kind(&facts!(
     GatewayClass,
     "gatewayclasses",
     ["gc"],
@@ -46,8 +49,8 @@ pub const GATEWAY_CLASS: Kind = custom(&facts!(
     COUNTED,
     Stored
 ));
-/// A door to the outside, with its listeners.
-pub const GATEWAY: Kind = custom(&facts!(
+/// The Gateway kind, which defines listeners for external traffic.
+pub const GATEWAY: Kind = custom_kind(&facts!(
     Gateway,
     "gateways",
     ["gtw"],
@@ -57,8 +60,8 @@ pub const GATEWAY: Kind = custom(&facts!(
     COUNTED,
     Stored
 ));
-/// Rules that lead from Gateways to Services.
-pub const HTTP_ROUTE: Kind = custom(&facts!(
+/// The HTTPRoute kind, which routes requests from Gateways to Services.
+pub const HTTP_ROUTE: Kind = custom_kind(&facts!(
     HTTPRoute,
     "httproutes",
     [],
@@ -68,8 +71,8 @@ pub const HTTP_ROUTE: Kind = custom(&facts!(
     COUNTED,
     Stored
 ));
-/// Who may lead into a namespace from others.
-pub const REFERENCE_GRANT: Kind = custom(&facts!(
+/// The ReferenceGrant kind, which allows cross-namespace references.
+pub const REFERENCE_GRANT: Kind = custom_kind(&facts!(
     ReferenceGrant,
     "referencegrants",
     ["refgrant"],
@@ -80,17 +83,17 @@ pub const REFERENCE_GRANT: Kind = custom(&facts!(
     Stored
 ));
 
-/// All of them that anybody acts on.
+/// The Gateway API kinds that are simulated.
 pub const KINDS: [Kind; 4] = [GATEWAY_CLASS, GATEWAY, HTTP_ROUTE, REFERENCE_GRANT];
 
-/// A Gateway.
+/// A parsed Gateway.
 #[derive(Clone, Debug)]
 pub struct GatewayRules {
-    /// Its name.
+    /// The namespace and name of the Gateway.
     pub key: ObjectKey,
-    /// The GatewayClass.
+    /// The name of the GatewayClass.
     pub class: Str,
-    /// Where it listens.
+    /// The Gateway's listeners.
     pub listeners: Vec<Listener>,
 }
 
@@ -105,11 +108,11 @@ struct GatewaySpec {
 #[derive(Clone, Debug, Default, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
 pub struct Listener {
-    /// Its name.
+    /// The name of the listener.
     pub name: Str,
-    /// The host; empty means every one. `*.` in front stands for one or more names.
+    /// The hostname. Empty matches all hosts, and a leading `*.` matches one or more labels.
     pub hostname: Str,
-    /// The port.
+    /// The port to listen on.
     pub port: i32,
     /// `HTTP`, `HTTPS`, `TLS`, `TCP` or `UDP`.
     pub protocol: Str,
@@ -126,13 +129,14 @@ struct AllowedRoutes {
 #[derive(Clone, Debug, Default, Deserialize)]
 #[serde(default)]
 struct RouteNamespaces {
-    from: From,
+    from: FromNamespaces,
     selector: LabelSelector,
 }
 
-/// The namespaces whose routes a listener takes.
+/// The namespaces from which a listener accepts routes.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Deserialize)]
-enum From {
+#[serde(rename = "From")]
+enum FromNamespaces {
     All,
     Selector,
     #[default]
@@ -142,24 +146,24 @@ enum From {
 
 #[derive(Clone, Debug, Deserialize)]
 struct RouteKind {
-    #[serde(default = "group")]
+    #[serde(default = "default_group")]
     group: Str,
     kind: Str,
 }
 
-/// An HTTPRoute.
+/// A parsed HTTPRoute.
 #[derive(Clone, Debug)]
 pub struct RouteRules {
-    /// Its name.
+    /// The namespace and name of the route.
     pub key: ObjectKey,
-    /// Since when it is there: of two that fit alike, the older one counts.
+    /// The creation time. Of two equally specific routes, the older one wins.
     pub since: Option<Time>,
-    /// The Gateways to which it wants to belong.
+    /// The Gateways to attach to.
     pub parents: Vec<Parent>,
-    /// Its hosts; none means those of the listener.
+    /// The hostnames. If empty, the listener's hostname applies.
     pub hostnames: Vec<Str>,
-    /// Its rules.
-    pub rules: Vec<Rule>,
+    /// The routing rules.
+    pub rules: Vec<HttpRouteRule>,
 }
 
 #[derive(Deserialize, Default)]
@@ -167,16 +171,16 @@ pub struct RouteRules {
 struct RouteSpec {
     parent_refs: Vec<Parent>,
     hostnames: Vec<Str>,
-    rules: Option<Vec<Rule>>,
+    rules: Option<Vec<HttpRouteRule>>,
 }
 
-/// A Gateway, or one listener of it, as a route names it.
+/// A route's reference to a Gateway or one of its listeners.
 #[derive(Clone, Debug, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Parent {
-    #[serde(default = "group")]
+    #[serde(default = "default_group")]
     group: Str,
-    #[serde(default = "gateway")]
+    #[serde(default = "default_parent_kind")]
     kind: Str,
     namespace: Option<Str>,
     name: Str,
@@ -185,145 +189,148 @@ pub struct Parent {
 }
 
 impl Parent {
-    /// The Gateway, as a route in `home` means it; none where it is something else.
+    /// Returns the key of the Gateway, or `None` for another kind. The namespace defaults to `route_ns`.
     #[must_use]
-    pub fn gateway(&self, home: &Str) -> Option<ObjectKey> {
+    pub fn gateway(&self, route_ns: &Str) -> Option<ObjectKey> {
         let is_gateway = self.group == GROUP && self.kind == "Gateway";
-        let namespace = self.namespace.clone().unwrap_or_else(|| home.clone());
+        let namespace = self.namespace.clone().unwrap_or_else(|| route_ns.clone());
         is_gateway.then(|| ObjectKey::new(namespace, self.name.clone()))
     }
 }
 
-/// Requests that fit one of the matches go to one of the backends.
+/// Forwards matching requests to one of its backends.
 #[derive(Clone, Debug, Default, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
-pub struct Rule {
-    /// None means every request.
-    pub matches: Vec<Match>,
-    filters: Vec<Filter>,
-    /// Where they lead.
-    pub backend_refs: Vec<Backend>,
+#[serde(rename = "Rule")]
+pub struct HttpRouteRule {
+    /// The alternatives to match. If empty, all requests match.
+    pub matches: Vec<HttpRouteMatch>,
+    filters: Vec<HttpRouteFilter>,
+    /// The backends to forward to.
+    pub backend_refs: Vec<HttpBackendRef>,
 }
 
 #[derive(Clone, Debug, Default, Deserialize)]
 #[serde(default)]
-struct Filter {
+#[serde(rename = "Filter")]
+struct HttpRouteFilter {
     #[serde(rename = "type")]
     kind: Str,
 }
 
-/// What a rule leads to.
+/// A weighted backend of a route rule.
 #[derive(Clone, Debug, Deserialize)]
-pub struct Backend {
+#[serde(rename = "Backend")]
+pub struct HttpBackendRef {
     #[serde(default)]
     group: Str,
-    #[serde(default = "service")]
+    #[serde(default = "default_backend_kind")]
     kind: Str,
     namespace: Option<Str>,
     name: Str,
     port: Option<i32>,
-    #[serde(default = "one")]
+    #[serde(default = "default_weight")]
     weight: u64,
 }
 
-fn group() -> Str {
+fn default_group() -> Str {
     GROUP.into()
 }
 
-fn gateway() -> Str {
+fn default_parent_kind() -> Str {
     arcstr::literal!("Gateway")
 }
 
-fn service() -> Str {
+fn default_backend_kind() -> Str {
     arcstr::literal!("Service")
 }
 
-const fn one() -> u64 {
+const fn default_weight() -> u64 {
     1
 }
 
-/// The status of a new object until a controller acts on it; none for most kinds.
+/// Returns the default status of a new GatewayClass or Gateway.
 ///
 /// Source: kubernetes-sigs/gateway-api:apis/v1/{gatewayclass,gateway}_types.go, defaults of `Status`.
-pub(crate) fn first(kind: Kind) -> Option<Value> {
-    let waits = |condition: &str| json!({"type": condition, "status": "Unknown", "reason": "Pending", "message": "Waiting for controller", "lastTransitionTime": "1970-01-01T00:00:00Z"});
+pub(crate) fn initial_status(kind: Kind) -> Option<Value> {
+    let pending = |condition: &str| json!({"type": condition, "status": "Unknown", "reason": "Pending", "message": "Waiting for controller", "lastTransitionTime": "1970-01-01T00:00:00Z"});
     if kind == GATEWAY_CLASS {
-        return Some(json!({"conditions": [waits("Accepted")]}));
+        return Some(json!({"conditions": [pending("Accepted")]}));
     }
-    (kind == GATEWAY).then(|| json!({"conditions": [waits("Accepted"), waits("Programmed")]}))
+    (kind == GATEWAY).then(|| json!({"conditions": [pending("Accepted"), pending("Programmed")]}))
 }
 
-/// The wanted state of an object; none when it has another shape.
-fn spec<T: DeserializeOwned>(object: &Stored) -> Option<T> {
+/// Returns `None` if the spec is missing or malformed.
+fn parse_spec<T: DeserializeOwned>(object: &Unstructured) -> Option<T> {
     json_deserializer::read(object.at("/spec")?).ok()
 }
 
-/// Why an object cannot be read: a field has another type than its definition says.
+/// Returns the error message if a field of the spec has the wrong type.
 #[must_use]
-pub fn misread(object: &Stored) -> Option<String> {
-    fn why<'v, T: Deserialize<'v>>(spec: &'v Value) -> Option<String> {
-        json_deserializer::read::<T>(spec).err().map(|why| why.to_string())
+pub fn spec_parse_error(object: &Unstructured) -> Option<String> {
+    fn parse_error<'v, T: Deserialize<'v>>(spec: &'v Value) -> Option<String> {
+        json_deserializer::read::<T>(spec).err().map(|error| error.to_string())
     }
     let spec = object.at("/spec")?;
     match object.kind {
-        kind if kind == GATEWAY => why::<GatewaySpec>(spec),
-        kind if kind == HTTP_ROUTE => why::<RouteSpec>(spec),
-        kind if kind == REFERENCE_GRANT => why::<Grant>(spec),
+        kind if kind == GATEWAY => parse_error::<GatewaySpec>(spec),
+        kind if kind == HTTP_ROUTE => parse_error::<RouteSpec>(spec),
+        kind if kind == REFERENCE_GRANT => parse_error::<ReferenceGrantSpec>(spec),
         _ => None,
     }
 }
 
 impl GatewayRules {
-    /// A stored Gateway; none when it has another shape.
+    /// Parses a stored Gateway. Returns `None` if it is malformed.
     #[must_use]
-    pub fn of(gateway: &Stored) -> Option<Self> {
-        let GatewaySpec { gateway_class_name: class, listeners } = spec(gateway)?;
+    pub fn of(gateway: &Unstructured) -> Option<Self> {
+        let GatewaySpec { gateway_class_name: class, listeners } = parse_spec(gateway)?;
         Some(GatewayRules { key: gateway.metadata.key(), class, listeners })
     }
 }
 
 impl RouteRules {
-    /// A stored HTTPRoute; none when it has another shape.
+    /// Parses a stored HTTPRoute. Returns `None` if it is malformed.
     #[must_use]
-    pub fn of(route: &Stored) -> Option<Self> {
-        let RouteSpec { parent_refs: parents, hostnames, rules } = spec(route)?;
+    pub fn of(route: &Unstructured) -> Option<Self> {
+        let RouteSpec { parent_refs: parents, hostnames, rules } = parse_spec(route)?;
         let (key, since) = (route.metadata.key(), route.metadata.creation_timestamp);
-        let rules = rules.unwrap_or_else(|| vec![Rule::default()]);
+        let rules = rules.unwrap_or_else(|| vec![HttpRouteRule::default()]);
         Some(RouteRules { key, since, parents, hostnames, rules })
     }
 }
 
-impl Rule {
-    /// Whether the answer is another address, so that no backend is asked.
+impl HttpRouteRule {
+    /// Whether the rule redirects instead of forwarding to a backend.
     #[must_use]
     pub fn redirects(&self) -> bool {
-        self.filters.iter().any(|own| own.kind == "RequestRedirect")
+        self.filters.iter().any(|filter| filter.kind == "RequestRedirect")
     }
 
-    /// The backend at a place between 0 and the sum of all weights; none where the sum is 0.
+    /// Picks a backend by weight. Returns `None` unless `offset` is less than the total weight.
     #[must_use]
-    pub fn backend_at(&self, mut place: u64) -> Option<&Backend> {
-        self.backend_refs.iter().find(|own| {
-            let is_it = place < own.weight;
-            place = place.saturating_sub(own.weight);
-            is_it
+    pub fn backend_at(&self, mut offset: u64) -> Option<&HttpBackendRef> {
+        self.backend_refs.iter().find(|backend| {
+            let matches = offset < backend.weight;
+            offset = offset.saturating_sub(backend.weight);
+            matches
         })
     }
 
-    /// The backends that get requests.
-    pub fn leads_to(&self) -> impl Iterator<Item = &Backend> {
-        self.backend_refs.iter().filter(|own| own.weight > 0)
+    /// Returns the backends with a nonzero weight.
+    pub fn leads_to(&self) -> impl Iterator<Item = &HttpBackendRef> {
+        self.backend_refs.iter().filter(|backend| backend.weight > 0)
     }
 
-    /// A place at which such a backend stands; none where there is none that gets requests.
+    /// Returns the weight offset of the first matching backend with a nonzero weight.
     #[must_use]
-    pub fn place_of(&self, is_it: impl Fn(&Backend) -> bool) -> Option<u64> {
-        let mut place = 0;
-        for own in &self.backend_refs {
-            if own.weight > 0 && is_it(own) {
-                return Some(place);
+    pub fn place_of(&self, matches: impl Fn(&HttpBackendRef) -> bool) -> Option<u64> {
+        let mut offset = 0;
+        for backend in &self.backend_refs {
+            if backend.weight > 0 && matches(backend) {
+                return Some(offset);
             }
-            place += own.weight;
+            offset += backend.weight;
         }
         None
     }
@@ -331,20 +338,20 @@ impl Rule {
     /// The sum of the weights of all backends.
     #[must_use]
     pub fn weight(&self) -> u64 {
-        self.backend_refs.iter().map(|own| own.weight).sum()
+        self.backend_refs.iter().map(|backend| backend.weight).sum()
     }
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::api::{Effect, Object};
+    use crate::api::{KindSupport, Object};
     use std::sync::Arc;
 
-    pub(super) fn stored(kind: Kind, name: &str, spec: Value) -> Arc<Stored> {
+    pub(super) fn stored(kind: Kind, name: &str, spec: Value) -> Arc<Unstructured> {
         let json = json!({"metadata": {"namespace": "shop", "name": name}, "spec": spec});
-        let Ok(Object::Stored(own)) = Object::from_json(kind, json) else { panic!("{kind}") };
-        own
+        let Ok(Object::Stored(object)) = Object::from_json(kind, json) else { panic!("{kind}") };
+        object
     }
 
     pub(super) fn route(spec: Value) -> RouteRules {
@@ -352,24 +359,25 @@ mod tests {
     }
 
     #[test]
-    fn a_definition_brings_the_very_kinds_that_are_known_here() {
+    fn crd_kinds_equal_the_predefined_gateway_kinds() {
         for kind in [GATEWAY_CLASS, GATEWAY, HTTP_ROUTE, REFERENCE_GRANT] {
-            let (known, version) = (kind.facts(), kind.api_version());
-            let scope = known.namespaced;
-            let brought = CustomKind::defined(version, known.name, known.plural, scope);
-            assert_eq!(Kind::Custom(brought), kind);
-            let own = Kind::Custom(brought).facts();
-            assert_eq!((own.etcd, own.effect), (known.etcd, Effect::Stored));
+            let (expected, version) = (kind.facts(), kind.api_version());
+            let scope = expected.namespaced;
+            let defined = CustomKind::defined(version, expected.name, expected.plural, scope);
+            assert_eq!(Kind::Custom(defined), kind);
+            let actual = Kind::Custom(defined).facts();
+            assert_eq!((actual.etcd, actual.effect), (expected.etcd, KindSupport::Stored));
         }
     }
 
     #[test]
-    fn backends_share_requests_by_their_weights() {
+    fn backends_are_selected_by_weight() {
         let backends = json!([{"name": "old", "port": 80, "weight": 9}, {"name": "off", "port": 80,
             "weight": 0}, {"name": "new", "port": 80}]);
-        let own = route(json!({"rules": [{"backendRefs": backends}]}));
-        let at = |place| own.rules[0].backend_at(place).map(|own| own.name.to_string());
-        assert_eq!(own.rules[0].weight(), 10);
+        let weighted = route(json!({"rules": [{"backendRefs": backends}]}));
+        let at =
+            |offset| weighted.rules[0].backend_at(offset).map(|backend| backend.name.to_string());
+        assert_eq!(weighted.rules[0].weight(), 10);
         assert_eq!((at(0), at(8)), (Some("old".into()), Some("old".into())));
         assert_eq!((at(9), at(10)), (Some("new".into()), None));
     }

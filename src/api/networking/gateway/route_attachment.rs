@@ -3,81 +3,84 @@
 //! Source: kubernetes-sigs/gateway-api:apis/v1/gateway_types.go `AllowedRoutes`,
 //! apis/v1/httproute_types.go `Hostnames`, apis/v1/shared_types.go `RouteConditionAccepted`.
 
-use super::{From, GROUP, Listener, Parent, RouteRules};
+use super::{FromNamespaces, GROUP, Listener, Parent, RouteRules};
 use crate::api::{Labels, Str};
 
-/// Why a listener does not take a route. The last one tells most: the others were no hindrance.
+/// The reason that a listener rejects a route. Each variant implies that the earlier checks passed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub enum Refusal {
+pub enum AttachmentError {
     /// The route names another listener.
     NoMatchingParent,
-    /// The listener takes no routes of that kind, or from that namespace.
+    /// The listener does not allow the route's kind or namespace.
     NotAllowedByListeners,
-    /// They have no host in common.
+    /// The route and the listener have no hostname in common.
     NoMatchingListenerHostname,
 }
 
-impl Refusal {
+impl AttachmentError {
     /// The reason of the condition `Accepted`.
     #[must_use]
     pub const fn reason(self) -> &'static str {
         match self {
-            Refusal::NoMatchingParent => "NoMatchingParent",
-            Refusal::NotAllowedByListeners => "NotAllowedByListeners",
-            Refusal::NoMatchingListenerHostname => "NoMatchingListenerHostname",
+            AttachmentError::NoMatchingParent => "NoMatchingParent",
+            AttachmentError::NotAllowedByListeners => "NotAllowedByListeners",
+            AttachmentError::NoMatchingListenerHostname => "NoMatchingListenerHostname",
         }
     }
 }
 
-/// The hosts for which a listener of a Gateway in `home` takes an HTTPRoute; an empty one means every
-/// host. `labels` are those of the route's namespace.
+/// Returns the hostnames for which a listener accepts an HTTPRoute. An empty hostname matches all hosts.
+/// `labels` are those of the route's namespace.
 ///
-/// Errors: it does not take the route.
-pub fn accepts(
-    (home, listener): (&str, &Listener),
+/// Errors: the listener rejects the route.
+pub fn accepted_hostnames(
+    (gateway_ns, listener): (&str, &Listener),
     (route, parent): (&RouteRules, &Parent),
     labels: &Labels,
-) -> Result<Vec<Str>, Refusal> {
-    let is_named = parent.section_name.as_ref().is_none_or(|own| *own == listener.name)
-        && parent.port.is_none_or(|own| own == listener.port);
+) -> Result<Vec<Str>, AttachmentError> {
+    let is_named = parent.section_name.as_ref().is_none_or(|name| *name == listener.name)
+        && parent.port.is_none_or(|port| port == listener.port);
     if !is_named {
-        return Err(Refusal::NoMatchingParent);
+        return Err(AttachmentError::NoMatchingParent);
     }
     let allowed = &listener.allowed_routes;
-    let is_near = match allowed.namespaces.from {
-        From::All => true,
-        From::Same => route.key.namespace == home,
-        From::Selector => allowed.namespaces.selector.matches(labels),
-        From::None => false,
+    let namespace_ok = match allowed.namespaces.from {
+        FromNamespaces::All => true,
+        FromNamespaces::Same => route.key.namespace == gateway_ns,
+        FromNamespaces::Selector => allowed.namespaces.selector.matches(labels),
+        FromNamespaces::None => false,
     };
     let mut kinds = allowed.kinds.iter();
-    let is_kind = matches!(listener.protocol.as_str(), "HTTP" | "HTTPS")
+    let kind_ok = matches!(listener.protocol.as_str(), "HTTP" | "HTTPS")
         && (allowed.kinds.is_empty()
-            || kinds.any(|own| own.group == GROUP && own.kind == "HTTPRoute"));
-    if !is_near || !is_kind {
-        return Err(Refusal::NotAllowedByListeners);
+            || kinds.any(|kind| kind.group == GROUP && kind.kind == "HTTPRoute"));
+    if !namespace_ok || !kind_ok {
+        return Err(AttachmentError::NotAllowedByListeners);
     }
     if route.hostnames.is_empty() {
         return Ok(vec![listener.hostname.clone()]);
     }
-    let shared = route.hostnames.iter().filter_map(|own| common(&listener.hostname, own));
+    let shared =
+        route.hostnames.iter().filter_map(|host| intersect_hosts(&listener.hostname, host));
     let shared: Vec<Str> = shared.cloned().collect();
-    if shared.is_empty() { Err(Refusal::NoMatchingListenerHostname) } else { Ok(shared) }
+    if shared.is_empty() { Err(AttachmentError::NoMatchingListenerHostname) } else { Ok(shared) }
 }
 
-/// The narrower one of two hosts, if it lies within the other.
-fn common<'h>(one: &'h Str, other: &'h Str) -> Option<&'h Str> {
-    if one.is_empty() || one == other || is_within(other, one) {
+/// Returns the more specific of two hostnames if the other one covers it.
+fn intersect_hosts<'h>(host: &'h Str, other: &'h Str) -> Option<&'h Str> {
+    if host.is_empty() || host == other || matches_wildcard(other, host) {
         return Some(other);
     }
-    is_within(one, other).then_some(one)
+    matches_wildcard(host, other).then_some(host)
 }
 
-/// Whether a host, which may have a wildcard itself, lies within one with a wildcard.
+/// Whether a wildcard pattern covers `host`, which may be a wildcard itself.
 ///
-/// Unlike that of an Ingress, the wildcard stands for several names, too.
-pub(super) fn is_within(host: &str, wide: &str) -> bool {
-    wide.strip_prefix('*').is_some_and(|end| host.len() > end.len() && host.ends_with(end))
+/// Unlike in an Ingress, the wildcard can match several labels.
+pub(super) fn matches_wildcard(host: &str, pattern: &str) -> bool {
+    pattern
+        .strip_prefix('*')
+        .is_some_and(|suffix| host.len() > suffix.len() && host.ends_with(suffix))
 }
 
 #[cfg(test)]
@@ -86,52 +89,53 @@ mod tests {
     use super::*;
     use serde_json::{Value, json};
 
-    fn taken(listener: Value, spec: Value) -> Result<String, Refusal> {
+    fn attach(listener: Value, spec: Value) -> Result<String, AttachmentError> {
         let listener: Listener = serde_json::from_value(listener).expect("a listener");
         let route = route(spec);
         let labels = Labels::from_iter([("door", "open")]);
-        accepts(("infra", &listener), (&route, &route.parents[0]), &labels).map(|own| own.join(" "))
+        accepted_hostnames(("infra", &listener), (&route, &route.parents[0]), &labels)
+            .map(|hosts| hosts.join(" "))
     }
 
     #[test]
-    fn a_listener_takes_routes_of_its_own_namespace_unless_it_says_more() {
-        let of = |from: Value| {
+    fn listener_accepts_only_same_namespace_routes_by_default() {
+        let check = |from: Value| {
             let listener = json!({"protocol": "HTTP", "allowedRoutes": {"namespaces": from}});
-            taken(listener, json!({"parentRefs": [{"name": "g"}]}))
+            attach(listener, json!({"parentRefs": [{"name": "g"}]}))
         };
-        assert_eq!(of(json!({})), Err(Refusal::NotAllowedByListeners));
-        assert_eq!(of(json!({"from": "All"})), Ok(String::new()));
-        let chosen =
+        assert_eq!(check(json!({})), Err(AttachmentError::NotAllowedByListeners));
+        assert_eq!(check(json!({"from": "All"})), Ok(String::new()));
+        let selector =
             |label: &str| json!({"from": "Selector", "selector": {"matchLabels": {"door": label}}});
-        assert_eq!(of(chosen("open")), Ok(String::new()));
-        assert_eq!(of(chosen("shut")), Err(Refusal::NotAllowedByListeners));
+        assert_eq!(check(selector("open")), Ok(String::new()));
+        assert_eq!(check(selector("shut")), Err(AttachmentError::NotAllowedByListeners));
     }
 
     #[test]
-    fn a_route_is_served_for_the_hosts_that_it_shares_with_the_listener() {
-        let of = |own: &str, hosts: Value| {
+    fn route_hostnames_are_intersected_with_the_listener() {
+        let check = |host: &str, hosts: Value| {
             let all = json!({"namespaces": {"from": "All"}});
-            let listener = json!({"protocol": "HTTP", "hostname": own, "allowedRoutes": all});
-            taken(listener, json!({"parentRefs": [{"name": "g"}], "hostnames": hosts}))
+            let listener = json!({"protocol": "HTTP", "hostname": host, "allowedRoutes": all});
+            attach(listener, json!({"parentRefs": [{"name": "g"}], "hostnames": hosts}))
         };
-        assert_eq!(of("*.shop.example", json!([])).as_deref(), Ok("*.shop.example"));
-        let two = json!(["a.b.shop.example", "shop.example"]);
-        assert_eq!(of("*.shop.example", two).as_deref(), Ok("a.b.shop.example"));
-        assert_eq!(of("a.shop.example", json!(["*.example"])).as_deref(), Ok("a.shop.example"));
-        assert_eq!(of("", json!(["a.example"])).as_deref(), Ok("a.example"));
-        let other = of("a.example", json!(["b.example"]));
-        assert_eq!(other, Err(Refusal::NoMatchingListenerHostname));
+        assert_eq!(check("*.shop.example", json!([])).as_deref(), Ok("*.shop.example"));
+        let hosts = json!(["a.b.shop.example", "shop.example"]);
+        assert_eq!(check("*.shop.example", hosts).as_deref(), Ok("a.b.shop.example"));
+        assert_eq!(check("a.shop.example", json!(["*.example"])).as_deref(), Ok("a.shop.example"));
+        assert_eq!(check("", json!(["a.example"])).as_deref(), Ok("a.example"));
+        let other = check("a.example", json!(["b.example"]));
+        assert_eq!(other, Err(AttachmentError::NoMatchingListenerHostname));
     }
 
     #[test]
-    fn a_route_may_name_one_listener_and_only_of_its_own_kind() {
+    fn route_must_match_listener_name_and_protocol() {
         let all = json!({"namespaces": {"from": "All"}});
-        let of = |protocol: &str, section: &str| {
+        let check = |protocol: &str, section: &str| {
             let listener = json!({"name": "web", "protocol": protocol, "allowedRoutes": all});
-            taken(listener, json!({"parentRefs": [{"name": "g", "sectionName": section}]}))
+            attach(listener, json!({"parentRefs": [{"name": "g", "sectionName": section}]}))
         };
-        assert_eq!(of("HTTP", "web"), Ok(String::new()));
-        assert_eq!(of("HTTP", "admin"), Err(Refusal::NoMatchingParent));
-        assert_eq!(of("TLS", "web"), Err(Refusal::NotAllowedByListeners));
+        assert_eq!(check("HTTP", "web"), Ok(String::new()));
+        assert_eq!(check("HTTP", "admin"), Err(AttachmentError::NoMatchingParent));
+        assert_eq!(check("TLS", "web"), Err(AttachmentError::NotAllowedByListeners));
     }
 }

@@ -8,60 +8,63 @@ use std::sync::OnceLock;
 use regex_lite::Regex;
 use serde::Deserialize;
 
-use super::route_attachment::is_within;
+use super::route_attachment::matches_wildcard;
 use crate::api::Str;
 
-/// What a client asks for.
+/// An HTTP request to match against routes.
 ///
-/// Simplified: it always reads (`GET`), and has no question behind its path.
+/// Simplified: the method is always `GET`, and there is no query string.
 #[derive(Clone, Copy, Debug)]
-pub struct Request<'r> {
-    /// The host.
+pub struct RouteRequest<'r> {
+    /// The requested host.
     pub host: &'r str,
     /// The path; it begins with a slash.
     pub path: &'r str,
-    /// What it says of itself, by names in lower case.
+    /// The request headers, with lowercase names.
     pub headers: &'r [(Str, Str)],
 }
 
-/// How well something fits a request, the most important first.
-pub type Fit = (HostFit, PathFit);
+/// The specificity of a match, compared lexicographically.
+pub type MatchScore = (HostScore, PathScore);
 
-/// Letters of a host without a wildcard, then letters of any host.
-type HostFit = (usize, usize);
+/// The length of an exact hostname, then the length of any matching hostname.
+type HostScore = (usize, usize);
 
-/// The kind of the path, its length, a method, how many headers.
-type PathFit = (u8, usize, bool, usize);
+/// The rank of the path type, the path length, whether a method is set, and the header count.
+type PathScore = (u8, usize, bool, usize);
 
-/// Conditions that hold together.
+/// Conditions that a request must all meet.
 #[derive(Clone, Debug, Default, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
-pub struct Match {
-    path: Path,
+#[serde(rename = "Match")]
+pub struct HttpRouteMatch {
+    path: HttpPathMatch,
     method: Option<Str>,
-    headers: Vec<Header>,
-    query_params: Vec<Header>,
+    headers: Vec<HttpHeaderMatch>,
+    query_params: Vec<HttpHeaderMatch>,
 }
 
 #[derive(Clone, Debug, Deserialize)]
 #[serde(default)]
-struct Path {
+#[serde(rename = "Path")]
+struct HttpPathMatch {
     #[serde(rename = "type")]
-    kind: PathKind,
+    kind: PathMatchType,
     value: Str,
     #[serde(skip)]
-    pattern: Pattern,
+    pattern: LazyRegex,
 }
 
-impl Default for Path {
+impl Default for HttpPathMatch {
     fn default() -> Self {
-        let pattern = Pattern::default();
-        Path { kind: PathKind::PathPrefix, value: arcstr::literal!("/"), pattern }
+        let pattern = LazyRegex::default();
+        HttpPathMatch { kind: PathMatchType::PathPrefix, value: arcstr::literal!("/"), pattern }
     }
 }
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Deserialize)]
-enum PathKind {
+#[serde(rename = "PathKind")]
+enum PathMatchType {
     Exact,
     #[default]
     PathPrefix,
@@ -70,13 +73,14 @@ enum PathKind {
 
 #[derive(Clone, Debug, Default, Deserialize)]
 #[serde(default)]
-struct Header {
+#[serde(rename = "Header")]
+struct HttpHeaderMatch {
     #[serde(rename = "type")]
     kind: HeaderKind,
     name: Str,
     value: Str,
     #[serde(skip)]
-    pattern: Pattern,
+    pattern: LazyRegex,
 }
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Deserialize)]
@@ -86,140 +90,142 @@ enum HeaderKind {
     RegularExpression,
 }
 
-/// A regular expression, read when it is needed first. One that cannot be read fits nothing.
+/// A regular expression that is compiled on first use. An invalid one matches nothing.
 #[derive(Clone, Debug, Default)]
-struct Pattern(OnceLock<Option<Regex>>);
+struct LazyRegex(OnceLock<Option<Regex>>);
 
-impl Pattern {
-    fn fits(&self, written: &str, text: &str) -> bool {
-        let own = self.0.get_or_init(|| Regex::new(written).ok());
-        own.as_ref().is_some_and(|own| own.is_match(text))
+impl LazyRegex {
+    fn is_match(&self, source: &str, text: &str) -> bool {
+        let regex = self.0.get_or_init(|| Regex::new(source).ok());
+        regex.as_ref().is_some_and(|regex| regex.is_match(text))
     }
 }
 
-impl Path {
-    /// Which kind of path comes first. The specification leaves regular expressions to the controller.
+impl HttpPathMatch {
+    /// The precedence of the path type. That of regular expressions is implementation-specific.
     /// Source: traefik/traefik:pkg/provider/kubernetes/gateway/httproute.go `buildPathRule`.
     fn rank(&self) -> u8 {
         match self.kind {
-            PathKind::Exact => 3,
-            PathKind::PathPrefix if self.value != "/" => 2,
-            PathKind::RegularExpression => 1,
-            PathKind::PathPrefix => 0,
+            PathMatchType::Exact => 3,
+            PathMatchType::PathPrefix if self.value != "/" => 2,
+            PathMatchType::RegularExpression => 1,
+            PathMatchType::PathPrefix => 0,
         }
     }
 
-    fn fits(&self, path: &str) -> bool {
+    fn matches(&self, path: &str) -> bool {
         match self.kind {
-            PathKind::Exact => self.value == path,
-            PathKind::RegularExpression => self.pattern.fits(&self.value, path),
-            PathKind::PathPrefix => {
-                let own = self.value.trim_end_matches('/');
-                path.strip_prefix(own).is_some_and(|rest| rest.is_empty() || rest.starts_with('/'))
+            PathMatchType::Exact => self.value == path,
+            PathMatchType::RegularExpression => self.pattern.is_match(&self.value, path),
+            PathMatchType::PathPrefix => {
+                let prefix = self.value.trim_end_matches('/');
+                path.strip_prefix(prefix)
+                    .is_some_and(|rest| rest.is_empty() || rest.starts_with('/'))
             }
         }
     }
 }
 
-impl Header {
-    fn fits(&self, headers: &[(Str, Str)]) -> bool {
-        let mut all = headers.iter().filter(|(name, _)| self.name.eq_ignore_ascii_case(name));
-        all.any(|(_, value)| match self.kind {
+impl HttpHeaderMatch {
+    fn matches(&self, headers: &[(Str, Str)]) -> bool {
+        let mut named = headers.iter().filter(|(name, _)| self.name.eq_ignore_ascii_case(name));
+        named.any(|(_, value)| match self.kind {
             HeaderKind::Exact => self.value == *value,
-            HeaderKind::RegularExpression => self.pattern.fits(&self.value, value),
+            HeaderKind::RegularExpression => self.pattern.is_match(&self.value, value),
         })
     }
 }
 
-impl Match {
-    /// How well it fits a request; none when it does not.
-    fn fits(&self, request: &Request<'_>) -> Option<PathFit> {
-        let fits = self.path.fits(request.path)
-            && self.method.as_ref().is_none_or(|own| own == "GET")
-            && self.headers.iter().all(|own| own.fits(request.headers))
+impl HttpRouteMatch {
+    /// Returns `None` if the request does not match.
+    fn score(&self, request: &RouteRequest<'_>) -> Option<PathScore> {
+        let matched = self.path.matches(request.path)
+            && self.method.as_ref().is_none_or(|method| method == "GET")
+            && self.headers.iter().all(|header| header.matches(request.headers))
             && self.query_params.is_empty();
-        let (rank, long) = (self.path.rank(), self.path.value.len());
-        fits.then(|| (rank, long, self.method.is_some(), self.headers.len()))
+        let (rank, length) = (self.path.rank(), self.path.value.len());
+        matched.then(|| (rank, length, self.method.is_some(), self.headers.len()))
     }
 }
 
 impl super::RouteRules {
-    /// Whether its own hosts let a request in.
+    /// Whether the route's hostnames match `host`.
     #[must_use]
     pub fn is_for(&self, host: &str) -> bool {
-        let mut own = self.hostnames.iter();
-        self.hostnames.is_empty() || own.any(|own| host_fits(own, host).is_some())
+        let mut hostnames = self.hostnames.iter();
+        self.hostnames.is_empty() || hostnames.any(|pattern| host_score(pattern, host).is_some())
     }
 }
 
-impl super::Rule {
-    /// How well it fits a request that comes to one of these hosts; none when it does not.
+impl super::HttpRouteRule {
+    /// Returns the rule's best score for a request on one of `hosts`, or `None` if it does not match.
     #[must_use]
-    pub fn fits(&self, hosts: &[Str], request: &Request<'_>) -> Option<Fit> {
-        let host = hosts.iter().filter_map(|own| host_fits(own, request.host)).max()?;
-        let every = [Match::default()];
-        let own = if self.matches.is_empty() { &every[..] } else { &self.matches };
-        let path = own.iter().filter_map(|own| own.fits(request)).max()?;
+    pub fn fits(&self, hosts: &[Str], request: &RouteRequest<'_>) -> Option<MatchScore> {
+        let host = hosts.iter().filter_map(|pattern| host_score(pattern, request.host)).max()?;
+        let match_all = [HttpRouteMatch::default()];
+        let matches = if self.matches.is_empty() { &match_all[..] } else { &self.matches };
+        let path = matches.iter().filter_map(|entry| entry.score(request)).max()?;
         Some((host, path))
     }
 
-    /// The path of its first match, to name it by.
+    /// Returns the path of the first match, for display.
     #[must_use]
     pub fn path(&self) -> &str {
-        self.matches.first().map_or("/", |own| own.path.value.as_str())
+        self.matches.first().map_or("/", |entry| entry.path.value.as_str())
     }
 }
 
-fn host_fits(own: &str, host: &str) -> Option<HostFit> {
-    match own {
+fn host_score(pattern: &str, host: &str) -> Option<HostScore> {
+    match pattern {
         "" => Some((0, 0)),
-        own if own.eq_ignore_ascii_case(host) => Some((own.len(), own.len())),
-        own => is_within(host, own).then_some((0, own.len())),
+        pattern if pattern.eq_ignore_ascii_case(host) => Some((pattern.len(), pattern.len())),
+        pattern => matches_wildcard(host, pattern).then_some((0, pattern.len())),
     }
 }
 
 #[cfg(test)]
 mod tests {
-    use super::super::Rule;
+    use super::super::HttpRouteRule;
     use super::*;
     use serde_json::{Value, json};
 
-    fn fit(hosts: &[&str], matches: Value) -> Option<Fit> {
-        let rule: Rule = serde_json::from_value(json!({"matches": matches})).expect("a rule");
+    fn score(hosts: &[&str], matches: Value) -> Option<MatchScore> {
+        let rule: HttpRouteRule =
+            serde_json::from_value(json!({"matches": matches})).expect("a rule");
         let hosts: Vec<Str> = hosts.iter().copied().map(Str::from).collect();
         let headers = [("version".into(), "two".into())];
-        let request = Request { host: "a.shop.example", path: "/cart/7", headers: &headers };
+        let request = RouteRequest { host: "a.shop.example", path: "/cart/7", headers: &headers };
         rule.fits(&hosts, &request)
     }
 
     #[test]
-    fn the_rule_that_says_most_comes_first() {
+    fn more_specific_rules_score_higher() {
         let path = |kind: &str, value: &str| json!({"path": {"type": kind, "value": value}});
         let best_first = [
-            fit(&["a.shop.example"], json!([path("PathPrefix", "/")])),
-            fit(&["*.shop.example"], json!([path("Exact", "/cart/7")])),
-            fit(&["*.example"], json!([path("Exact", "/cart/7")])),
-            fit(&[""], json!([path("Exact", "/cart/7")])),
-            fit(&[""], json!([path("PathPrefix", "/cart/")])),
-            fit(&[""], json!([path("PathPrefix", "/cart")])),
-            fit(&[""], json!([path("RegularExpression", "/cart/[0-9]+")])),
-            fit(&[""], json!([{"method": "GET"}])),
-            fit(&[""], json!([{"headers": [{"name": "Version", "value": "two"}]}])),
-            fit(&[""], json!([])),
+            score(&["a.shop.example"], json!([path("PathPrefix", "/")])),
+            score(&["*.shop.example"], json!([path("Exact", "/cart/7")])),
+            score(&["*.example"], json!([path("Exact", "/cart/7")])),
+            score(&[""], json!([path("Exact", "/cart/7")])),
+            score(&[""], json!([path("PathPrefix", "/cart/")])),
+            score(&[""], json!([path("PathPrefix", "/cart")])),
+            score(&[""], json!([path("RegularExpression", "/cart/[0-9]+")])),
+            score(&[""], json!([{"method": "GET"}])),
+            score(&[""], json!([{"headers": [{"name": "Version", "value": "two"}]}])),
+            score(&[""], json!([])),
         ];
         assert!(best_first.iter().all(Option::is_some), "{best_first:?}");
-        assert!(best_first.is_sorted_by(|one, two| one > two), "{best_first:?}");
+        assert!(best_first.is_sorted_by(|a, b| a > b), "{best_first:?}");
     }
 
     #[test]
-    fn all_conditions_of_a_match_hold_or_it_does_not_fit() {
+    fn all_conditions_of_a_match_must_be_met() {
         let header = |kind: &str, value: &str| json!([{"headers": [{"type": kind, "name": "version", "value": value}]}]);
-        assert!(fit(&[""], header("Exact", "one")).is_none());
-        assert!(fit(&[""], header("RegularExpression", "^t.o$")).is_some());
-        assert!(fit(&["shop.example"], json!([])).is_none());
-        assert!(fit(&["*.a.shop.example"], json!([])).is_none());
-        assert!(fit(&[""], json!([{"path": {"value": "/car"}}])).is_none(), "name by name");
-        assert!(fit(&[""], json!([{"queryParams": [{"name": "a", "value": "b"}]}])).is_none());
-        assert!(fit(&[""], json!([{"path": {"value": "/x"}}, {}])).is_some(), "one is enough");
+        assert!(score(&[""], header("Exact", "one")).is_none());
+        assert!(score(&[""], header("RegularExpression", "^t.o$")).is_some());
+        assert!(score(&["shop.example"], json!([])).is_none());
+        assert!(score(&["*.a.shop.example"], json!([])).is_none());
+        assert!(score(&[""], json!([{"path": {"value": "/car"}}])).is_none(), "name by name");
+        assert!(score(&[""], json!([{"queryParams": [{"name": "a", "value": "b"}]}])).is_none());
+        assert!(score(&[""], json!([{"path": {"value": "/x"}}, {}])).is_some(), "one is enough");
     }
 }

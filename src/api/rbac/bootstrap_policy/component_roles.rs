@@ -3,7 +3,7 @@
 //! Source: kubernetes/kubernetes:plugin/pkg/auth/authorizer/rbac/bootstrappolicy/policy.go `NodeRules`,
 //! `ClusterRoles`, `ClusterRoleBindings`, namespace_policy.go (1.37).
 
-/// Each role with its rules; see [`super`] for how they are written.
+/// The roles and their rules; see [`super`] for the format.
 pub(super) const ROLES: &str = "
 system:auth-delegator
  create authentication.k8s.io tokenreviews
@@ -125,7 +125,7 @@ system:volume-scheduler
  read,patch,update core persistentvolumeclaims
 ";
 
-/// Who has them in the whole cluster. Nobody has `system:node`: kubelets have an authorizer of their own.
+/// The ClusterRoleBindings. `system:node` has no subjects, because kubelets use the Node authorizer.
 pub(super) const BINDINGS: &str = "
 system:kube-controller-manager user/system:kube-controller-manager
 system:kube-dns account/kube-dns
@@ -135,8 +135,7 @@ system:node-proxier user/system:kube-proxy
 system:volume-scheduler user/system:kube-scheduler
 ";
 
-/// Roles that hold in one namespace.
-pub(super) const LOCAL_ROLES: &str = "
+pub(super) const NAMESPACED_ROLES: &str = "
 kube-system/extension-apiserver-authentication-reader
  read core configmaps extension-apiserver-authentication
 kube-system/system:controller:bootstrap-signer
@@ -158,8 +157,7 @@ kube-public/system:controller:bootstrap-signer
  events
 ";
 
-/// Who has those.
-pub(super) const LOCAL_BINDINGS: &str = "
+pub(super) const NAMESPACED_BINDINGS: &str = "
 kube-system/system::extension-apiserver-authentication-reader as=extension-apiserver-authentication-reader \
     user/system:kube-controller-manager user/system:kube-scheduler
 kube-system/system::leader-locking-kube-controller-manager user/system:kube-controller-manager \

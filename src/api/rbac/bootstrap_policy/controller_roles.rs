@@ -3,10 +3,10 @@
 //! Source: kubernetes/kubernetes:plugin/pkg/auth/authorizer/rbac/bootstrappolicy/controller_policy.go
 //! (1.37, with the feature gates that are on by default).
 
-/// What stands before a controller's name in that of its role.
+/// The prefix of controller role names.
 pub(super) const PREFIX: &str = "system:controller:";
 
-/// Each role with its rules; see [`super`] for how they are written.
+/// The roles and their rules; see [`super`] for the format.
 pub(super) const ROLES: &str = "
 system:controller:attachdetach-controller
  list,watch core persistentvolumeclaims,persistentvolumes

@@ -4,7 +4,7 @@
 //! Source: kubernetes/kubernetes:cmd/kubeadm/app/phases/{kubeconfig,bootstraptoken,kubelet,uploadconfig},
 //! cmd/kubeadm/app/phases/addons/{dns,proxy}.
 
-/// Each role with its rules; see [`super`] for how they are written.
+/// The roles and their rules; see [`super`] for the format.
 pub(super) const ROLES: &str = "
 kubeadm:get-nodes
  get core nodes
@@ -21,7 +21,6 @@ kube-system/kubeadm:nodes-kubeadm-config
  get core configmaps kubeadm-config
 ";
 
-/// Who has which.
 pub(super) const BINDINGS: &str = "
 kubeadm:cluster-admins as=cluster-admin group/kubeadm:cluster-admins
 kubeadm:get-nodes group/system:bootstrappers:kubeadm:default-node-token

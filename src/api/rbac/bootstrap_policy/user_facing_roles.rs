@@ -3,8 +3,7 @@
 //! Source: kubernetes/kubernetes:plugin/pkg/auth/authorizer/rbac/bootstrappolicy/policy.go `viewRules`,
 //! `editRules`, `ClusterRoles` (1.37).
 
-/// Each role with its rules; see [`super`] for how they are written. Who is made of others stands below
-/// them.
+/// The roles and their rules; see [`super`] for the format. An aggregated role must follow its parts.
 pub(super) const ROLES: &str = "
 cluster-admin
  * * *
@@ -70,7 +69,7 @@ system:service-account-issuer-discovery
     /openid/v1/jwks/
 ";
 
-/// Who has them in the whole cluster.
+/// The default ClusterRoleBindings.
 pub(super) const BINDINGS: &str = "
 cluster-admin group/system:masters
 system:basic-user group/system:authenticated

@@ -3,11 +3,11 @@
 use super::*;
 
 #[test]
-fn each_claim_gets_a_volume_of_its_own() {
-    let volume = |name: &str, size: &str, kept_for: Option<&str>| -> PersistentVolume {
+fn each_claim_matches_a_distinct_volume() {
+    let volume = |name: &str, size: &str, reserved_for: Option<&str>| -> PersistentVolume {
         serde_json::from_value(serde_json::json!({
             "metadata": {"name": name},
-            "spec": {"capacity": {"storage": size}, "claimRef": kept_for.map(|name| serde_json::json!({"name": name}))},
+            "spec": {"capacity": {"storage": size}, "claimRef": reserved_for.map(|name| serde_json::json!({"name": name}))},
         }))
         .expect("a volume")
     };
@@ -17,22 +17,22 @@ fn each_claim_gets_a_volume_of_its_own() {
         }))
         .expect("a claim")
     };
-    let told = |volumes: &[PersistentVolume], claims: &[&str]| -> Vec<String> {
+    let assign = |volumes: &[PersistentVolume], claims: &[&str]| -> Vec<String> {
         let claims: Vec<_> = claims.iter().map(|name| claim(name)).collect();
         let matched =
             match_volumes(&claims.iter().collect::<Vec<_>>(), &volumes.iter().collect::<Vec<_>>());
-        let name = |it: Option<&PersistentVolume>| {
-            it.map_or("-".into(), |it| it.metadata.name.to_string())
+        let name = |volume: Option<&PersistentVolume>| {
+            volume.map_or("-".into(), |volume| volume.metadata.name.to_string())
         };
         matched.into_iter().map(name).collect()
     };
     let (large, small) = (volume("large", "9Gi", None), volume("small", "2Gi", None));
-    assert_eq!(told(&[large.clone(), small.clone()], &["b", "a", "c"]), ["large", "small", "-"]);
-    assert_eq!(told(&[small, volume("kept", "1Gi", Some("b"))], &["a", "b"]), ["small", "kept"]);
+    assert_eq!(assign(&[large.clone(), small.clone()], &["b", "a", "c"]), ["large", "small", "-"]);
+    assert_eq!(assign(&[small, volume("kept", "1Gi", Some("b"))], &["a", "b"]), ["small", "kept"]);
 }
 
 #[test]
-fn a_volume_fits_by_size_class_modes_and_labels() {
+fn volume_matches_by_size_class_modes_and_labels() {
     let volume: PersistentVolume = serde_json::from_value(serde_json::json!({
         "metadata": {"name": "disk", "labels": {"kind": "fast"}},
         "spec": {"capacity": {"storage": "10Gi"}, "accessModes": ["ReadWriteOnce"], "storageClassName": "manual"},
@@ -63,7 +63,7 @@ fn a_volume_fits_by_size_class_modes_and_labels() {
 }
 
 #[test]
-fn a_volume_that_is_kept_for_a_claim_needs_neither_class_nor_labels() {
+fn reserved_volume_ignores_class_and_labels() {
     let fits = |name: &str, size: &str| {
         let volume: PersistentVolume = serde_json::from_value(serde_json::json!({
             "spec": {"capacity": {"storage": "10Gi"}, "storageClassName": "manual",

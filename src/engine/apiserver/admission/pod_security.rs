@@ -7,7 +7,7 @@
 
 use serde_json::Value;
 
-use crate::api::pod_security::{self, Level, Policy, Violation};
+use crate::api::pod_security::{self, NamespacePolicy, PodSecurityViolation, SecurityLevel};
 use crate::api::{Kind, Labels, Namespace, Object, ObjectKey, Pod, Resource, Str};
 use crate::wire::observer_notes::Notice;
 
@@ -52,7 +52,7 @@ impl Plugin for PodSecurity {
         }
         let Some(pod) = Pod::of(object).filter(|pod| is_new(call, pod)) else { return Ok(()) };
         let demanded = demanded(call, &pod.metadata.namespace)?.enforce;
-        if demanded.level == Level::Privileged {
+        if demanded.level == SecurityLevel::Privileged {
             return Ok(());
         }
         let json = pod_of(object, "").unwrap_or_default();
@@ -89,7 +89,7 @@ impl Plugin for PodSecurity {
             return Vec::new();
         };
         let Ok(policy) = demanded(call, &object.meta().namespace) else { return Vec::new() };
-        if policy.warn.level.max(policy.audit.level) == Level::Privileged {
+        if policy.warn.level.max(policy.audit.level) == SecurityLevel::Privileged {
             return Vec::new();
         }
         let Some(pod) = pod_of(object, place) else { return Vec::new() };
@@ -117,26 +117,26 @@ fn is_new(call: &Attributes<'_>, pod: &Pod) -> bool {
 /// What a namespace demands.
 ///
 /// Errors: it has to be looked up first.
-fn demanded(call: &Attributes<'_>, namespace: &Str) -> Result<Policy, Stop> {
+fn demanded(call: &Attributes<'_>, namespace: &Str) -> Result<NamespacePolicy, Stop> {
     let key = ObjectKey { namespace: Str::new(), name: namespace.clone() };
     let namespace = call.find::<Namespace>(key)?;
-    Ok(namespace.map(|own| Policy::read(&own.metadata.labels).0).unwrap_or_default())
+    Ok(namespace.map(|own| NamespacePolicy::read(&own.metadata.labels).0).unwrap_or_default())
 }
 
 /// The pod that an object is or makes, with its template at this place; none: it makes none.
 fn pod_of(object: &Object, place: &str) -> Option<Value> {
     let mut pod = object.to_json().pointer_mut(place)?.take();
-    pod_security::fill_volumes(&mut pod);
+    pod_security::default_volume_sources(&mut pod);
     Some(pod)
 }
 
-fn listed(broken: &[Violation]) -> String {
+fn listed(broken: &[PodSecurityViolation]) -> String {
     broken.iter().map(ToString::to_string).collect::<Vec<_>>().join(", ")
 }
 
 /// Errors: `Invalid`, unless the same was wrong before.
 fn check_labels(call: &Attributes<'_>, labels: &Labels) -> Result<(), Stop> {
-    let errors = pod_security::wrong_labels(labels, call.old.map(|old| &old.meta().labels));
+    let errors = pod_security::label_errors(labels, call.old.map(|old| &old.meta().labels));
     if errors.is_empty() {
         return Ok(());
     }
@@ -146,18 +146,23 @@ fn check_labels(call: &Attributes<'_>, labels: &Labels) -> Result<(), Stop> {
 /// Pods that a namespace has already stay, whatever it demands from now on.
 fn remarks_on_existing(call: &Attributes<'_>, namespace: &Object) -> Vec<String> {
     let Some(old) = call.old.filter(|_| call.subresource.is_empty()) else { return Vec::new() };
-    let (policy, _) = Policy::read(&namespace.meta().labels);
-    if !policy.is_stricter_than(&Policy::read(&old.meta().labels).0) {
+    let (policy, _) = NamespacePolicy::read(&namespace.meta().labels);
+    if !policy.is_stricter_than(&NamespacePolicy::read(&old.meta().labels).0) {
         return Vec::new();
     }
     let name = &namespace.meta().name;
     let pods = call.all::<Pod>().filter(|pod| pod.metadata.namespace == *name);
     let pods: Vec<&Pod> = pods.map(|own| &**own).collect();
-    pod_security::warnings((name.as_str(), policy.enforce), &pods, EXISTING_PODS_MAX, |pod| {
-        let json = pod_of(&Object::from(pod.clone()), "").unwrap_or_default();
-        let broken = pod_security::violations(&json, policy.enforce, call.known.standards);
-        broken.iter().map(|own| own.reason).collect::<Vec<_>>().join(", ")
-    })
+    pod_security::existing_pod_warnings(
+        (name.as_str(), policy.enforce),
+        &pods,
+        EXISTING_PODS_MAX,
+        |pod| {
+            let json = pod_of(&Object::from(pod.clone()), "").unwrap_or_default();
+            let broken = pod_security::violations(&json, policy.enforce, call.known.standards);
+            broken.iter().map(|own| own.reason).collect::<Vec<_>>().join(", ")
+        },
+    )
 }
 
 #[cfg(test)]

@@ -4,7 +4,7 @@
 
 use std::sync::{Arc, LazyLock};
 
-use crate::api::{Kind, Object, ObjectKey, Pod, PriorityClass, Rest, Str};
+use crate::api::{Kind, Object, ObjectKey, Pod, PriorityClass, RawFields, Str};
 
 use super::super::status_errors::forbidden;
 use super::{Attributes, Plugin, Stop};
@@ -12,8 +12,8 @@ use super::{Attributes, Plugin, Stop};
 const USUAL_POLICY: &str = "PreemptLowerPriority";
 
 /// The untyped fields of nearly every pod's spec after this plugin. Such pods share them.
-static ONLY_USUAL_POLICY: LazyLock<Rest> = LazyLock::new(|| {
-    let mut rest = Rest::default();
+static ONLY_USUAL_POLICY: LazyLock<RawFields> = LazyLock::new(|| {
+    let mut rest = RawFields::default();
     rest.set("preemptionPolicy", Some(USUAL_POLICY.into()));
     rest
 });

@@ -55,7 +55,7 @@ impl Plugin for RuntimeClass {
             }
         }
         if !tolerations.is_empty() {
-            let all = toleration::merged(&pod.spec.tolerations, &tolerations);
+            let all = toleration::merge_tolerations(&pod.spec.tolerations, &tolerations);
             Arc::make_mut(pod).spec.tolerations = all.into();
         }
         Ok(())

@@ -8,7 +8,7 @@ use std::sync::Arc;
 use serde_json::Value;
 
 use crate::api::conditions::Conditions;
-use crate::api::pod_resize::is_of_resize;
+use crate::api::pod_resize::is_resize_condition;
 use crate::api::{Condition, Labels, Node, Object, OwnerReference, Str, Taint, Uid};
 use crate::wire::api::{Part, Patch, Status};
 
@@ -118,7 +118,7 @@ fn take_status(next: &mut Object, current: &Object, wanted: &Object) {
         // A kubelet takes back what it said of a change of resources.
         if matches!(wanted, Object::Pod(_)) {
             let said = |kind: &Str| newer.iter().any(|own| own.kind == *kind);
-            conditions.0.retain(|own| !is_of_resize(&own.kind) || said(&own.kind));
+            conditions.0.retain(|own| !is_resize_condition(&own.kind) || said(&own.kind));
         }
     }
 }

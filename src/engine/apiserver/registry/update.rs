@@ -125,7 +125,7 @@ pub(super) fn complete(current: &Object, mut next: Object, part: Part) -> Result
     }
     if part != Part::Status {
         let resizes = part == Part::Resize;
-        let check = if resizes { validation::resize } else { validation::update };
+        let check = if resizes { validation::resize } else { validation::validate_update };
         let errors = check(&next, current);
         if !errors.is_empty() {
             return Err(invalid(current.kind(), &current.meta().name, &errors));

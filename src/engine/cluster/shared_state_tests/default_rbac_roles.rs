@@ -60,7 +60,7 @@ fn a_cluster_begins_with_the_usual_roles() {
         let settings = vec![("system-pods".into(), system_pods.into())];
         let spec = ClusterSpec { settings, ..ClusterSpec::with_workers(1) };
         let sim = build(&spec, 1).expect("the setting is real");
-        for usual in rbac::usual().iter().chain(rbac::of_kubeadm()) {
+        for usual in rbac::bootstrap_objects().iter().chain(rbac::kubeadm_objects()) {
             let found = sim.world().find(usual.kind(), &usual.key());
             let found = found.unwrap_or_else(|| panic!("{} is missing", usual.key()));
             assert_eq!(found.meta().rest, usual.meta().rest);

@@ -19,7 +19,7 @@ pub use crate::aliases::controllers_cronjob::*;
 #[cfg(test)]
 mod tests;
 
-use crate::api::time_zone::Unix;
+use crate::api::time_zone::UnixSeconds;
 use crate::api::{CronJob, Job, Kind, ObjectKey, Time};
 use crate::kernel::{SimTime, Span};
 
@@ -36,7 +36,7 @@ pub struct CronJobController;
 
 /// What the clocks on the wall show when virtual time begins.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) struct Wall(Unix);
+pub(super) struct Wall(UnixSeconds);
 
 impl Wall {
     pub(super) const fn of(config: &Config) -> Self {
@@ -44,12 +44,12 @@ impl Wall {
     }
 
     /// The last whole second.
-    fn unix(self, time: Time) -> Unix {
+    fn unix(self, time: Time) -> UnixSeconds {
         self.0 + i64::try_from(time.0.as_secs()).unwrap_or(i64::MAX)
     }
 
     /// The virtual time; what lay before its beginning becomes the beginning.
-    fn time(self, moment: Unix) -> Time {
+    fn time(self, moment: UnixSeconds) -> Time {
         Time(SimTime::from_secs(u64::try_from(moment - self.0).unwrap_or(0)))
     }
 }
@@ -109,7 +109,7 @@ impl Controller for CronJobController {
 }
 
 /// Since when starts are counted: the last one, or the CronJob's birth.
-fn since(wall: Wall, cron: &CronJob) -> Unix {
+fn since(wall: Wall, cron: &CronJob) -> UnixSeconds {
     let last = cron.status.last_schedule_time.or(cron.metadata.creation_timestamp);
     wall.unix(last.unwrap_or_default())
 }

@@ -3,8 +3,8 @@
 //! Source: kubernetes/kubernetes:pkg/controller/cronjob/utils.go (`mostRecentScheduleTime`,
 //! `nextScheduleTimeDuration`).
 
-use crate::api::cron_schedule::{Schedule, as_go_holds};
-use crate::api::time_zone::Unix;
+use crate::api::cron_schedule::{Schedule, wrap_like_go_duration};
+use crate::api::time_zone::UnixSeconds;
 use crate::kernel::Span;
 
 /// So much later than a start is due the controller looks, since clocks differ.
@@ -16,9 +16,9 @@ pub const DELTA: Span = Span::millis(100);
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Starts {
     /// From when on starts are looked for.
-    pub earliest: Unix,
+    pub earliest: UnixSeconds,
     /// The last one that should have been; none when there was none.
-    pub recent: Option<Unix>,
+    pub recent: Option<UnixSeconds>,
     /// How many were missed.
     pub missed: Missed,
 }
@@ -41,11 +41,12 @@ pub enum Missed {
 /// Errors: the schedule names no time at all.
 pub fn starts(
     schedule: &Schedule,
-    since: Unix,
+    since: UnixSeconds,
     deadline: Option<i64>,
-    now: Unix,
+    now: UnixSeconds,
 ) -> Result<Starts, String> {
-    let earliest = deadline.map_or(since, |seconds| since.max(now - as_go_holds(seconds)));
+    let earliest =
+        deadline.map_or(since, |seconds| since.max(now - wrap_like_go_duration(seconds)));
     let never = || "time difference between two schedules is less than 1 second".to_owned();
     let first = schedule.next(earliest).ok_or_else(never)?;
     let second = schedule.next(first).ok_or_else(never)?;
@@ -69,7 +70,7 @@ pub fn starts(
 
 /// The next start after now.
 #[must_use]
-pub fn next(schedule: &Schedule, since: Unix, now: Unix) -> Option<Unix> {
+pub fn next(schedule: &Schedule, since: UnixSeconds, now: UnixSeconds) -> Option<UnixSeconds> {
     let from = match starts(schedule, since, None, now) {
         Ok(Starts { recent: Some(recent), .. }) => recent,
         Ok(Starts { earliest, missed: Missed::None, .. }) => earliest,

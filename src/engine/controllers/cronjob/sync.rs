@@ -7,9 +7,9 @@ use std::cmp::Ordering;
 use std::sync::Arc;
 
 use crate::api::cron_job::ConcurrencyPolicy;
-use crate::api::cron_schedule::as_go_holds;
+use crate::api::cron_schedule::wrap_like_go_duration;
 use crate::api::job::{COMPLETE, FAILED};
-use crate::api::time_zone::{Unix, Zone, date, weekday};
+use crate::api::time_zone::{TimeZone, UnixSeconds, date, weekday};
 use crate::api::{
     CronJob, Job, Kind, Object, ObjectKey, ObjectMeta, ObjectReference, Resource, Str, Uid,
 };
@@ -49,10 +49,10 @@ enum Phase {
     /// Old Jobs are deleted, and what is doubtful is read afresh.
     TidyUp,
     /// Jobs that still run give way to the one of this time.
-    Replace(Unix),
-    Create(Unix),
+    Replace(UnixSeconds),
+    Create(UnixSeconds),
     /// A Job of that name exists; whose is it?
-    Compare(Unix),
+    Compare(UnixSeconds),
     Report,
 }
 
@@ -203,7 +203,7 @@ impl SyncState {
     }
 
     /// The start that is due and not too late.
-    fn due(&mut self, view: &View<'_>) -> Option<Unix> {
+    fn due(&mut self, view: &View<'_>) -> Option<UnixSeconds> {
         let (wall, spec) = (Wall::of(view.config), self.cron.spec.clone());
         let schedule = match spec.times() {
             Ok(schedule) => schedule,
@@ -232,7 +232,7 @@ impl SyncState {
             self.voice.warn("TooManyMissedTimes", text.to_owned());
         }
         let late = spec.starting_deadline_seconds.is_some_and(|seconds| {
-            wall.time(at).0 + Span::secs(u64::try_from(as_go_holds(seconds)).unwrap_or(0))
+            wall.time(at).0 + Span::secs(u64::try_from(wrap_like_go_duration(seconds)).unwrap_or(0))
                 < view.now.0
         });
         if late {
@@ -255,7 +255,7 @@ impl SyncState {
         (!done).then_some(at)
     }
 
-    fn start(mut self: Box<Self>, view: &View<'_>, at: Unix) -> Step {
+    fn start(mut self: Box<Self>, view: &View<'_>, at: UnixSeconds) -> Step {
         let active = &self.cron.status.active;
         if self.cron.spec.concurrency_policy != ConcurrencyPolicy::Replace || active.is_empty() {
             return self.create(view, at);
@@ -265,12 +265,12 @@ impl SyncState {
         self.ask(calls, Phase::Replace(at))
     }
 
-    fn create(self: Box<Self>, _view: &View<'_>, at: Unix) -> Step {
+    fn create(self: Box<Self>, _view: &View<'_>, at: UnixSeconds) -> Step {
         let call = ApiCall::Create { object: job_for(&self.cron, at).into() };
         self.ask(vec![call], Phase::Create(at))
     }
 
-    fn created(mut self: Box<Self>, view: &View<'_>, at: Unix, answers: &[Answer]) -> Step {
+    fn created(mut self: Box<Self>, view: &View<'_>, at: UnixSeconds, answers: &[Answer]) -> Step {
         match answers.first() {
             Some(Ok(_)) => {
                 let job = answers.first().and_then(answered_object).cloned();
@@ -296,7 +296,7 @@ impl SyncState {
     }
 
     /// Somebody made that Job: the controller itself before it could write it down, or another.
-    fn compared(self: Box<Self>, view: &View<'_>, at: Unix, answers: &[Answer]) -> Step {
+    fn compared(self: Box<Self>, view: &View<'_>, at: UnixSeconds, answers: &[Answer]) -> Step {
         let Some(job) = answers.first().and_then(answered_object).cloned() else {
             return Plan::retry().saying(self.voice.said);
         };
@@ -307,7 +307,12 @@ impl SyncState {
         self.report(view)
     }
 
-    fn started(mut self: Box<Self>, view: &View<'_>, at: Unix, job: Option<&Object>) -> Step {
+    fn started(
+        mut self: Box<Self>,
+        view: &View<'_>,
+        at: UnixSeconds,
+        job: Option<&Object>,
+    ) -> Step {
         let status = &mut self.cron.status;
         status.active.extend(job.map(|job| ObjectReference::to(Kind::Job, job.meta())));
         status.last_schedule_time = Some(Wall::of(view.config).time(at));
@@ -352,13 +357,14 @@ pub fn by_start(a: &Job, b: &Job) -> Ordering {
 }
 
 /// The name of the Job for a time; the schedule's finest step is a minute.
-fn job_name(cron: &CronJob, at: Unix) -> Str {
+fn job_name(cron: &CronJob, at: UnixSeconds) -> Str {
     format!("{}-{}", cron.metadata.name, at / 60).into()
 }
 
-fn job_for(cron: &CronJob, at: Unix) -> Job {
+fn job_for(cron: &CronJob, at: UnixSeconds) -> Job {
     let template = &cron.spec.job_template;
-    let zone = Zone::named(cron.spec.time_zone.as_deref().unwrap_or_default()).unwrap_or_default();
+    let zone =
+        TimeZone::named(cron.spec.time_zone.as_deref().unwrap_or_default()).unwrap_or_default();
     let metadata = ObjectMeta {
         name: job_name(cron, at),
         namespace: cron.metadata.namespace.clone(),
@@ -371,7 +377,7 @@ fn job_for(cron: &CronJob, at: Unix) -> Job {
 }
 
 /// RFC 1123 in UTC: `Thu, 19 May 2016 10:00:00 +0000`.
-fn spelled_out(at: Unix) -> String {
+fn spelled_out(at: UnixSeconds) -> String {
     const DAYS: [&str; 7] = ["Sun", "Mon", "Tue", "Wed", "Thu", "Fri", "Sat"];
     const MONTHS: [&str; 12] =
         ["Jan", "Feb", "Mar", "Apr", "May", "Jun", "Jul", "Aug", "Sep", "Oct", "Nov", "Dec"];
@@ -386,7 +392,7 @@ fn spelled_out(at: Unix) -> String {
 }
 
 /// RFC 3339 with the offset of the zone.
-fn stamp(at: Unix, zone: &Zone) -> String {
+fn stamp(at: UnixSeconds, zone: &TimeZone) -> String {
     let (local, offset) = (zone.local(at), zone.at(at).seconds / 60);
     let (year, month, day) = date(local.div_euclid(86_400));
     let second = local.rem_euclid(86_400);

@@ -16,7 +16,7 @@ use crate::api::well_known_constants::{
     TAINT_UNREACHABLE, TAINT_UNSCHEDULABLE,
 };
 use crate::api::{
-    DaemonSet, Kind, Node, ObjectMeta, Operator, Pod, PodSpec, Requirement, Str, TaintEffect,
+    DaemonSet, Kind, LabelRequirement, Node, ObjectMeta, Operator, Pod, PodSpec, Str, TaintEffect,
     Toleration,
 };
 
@@ -151,8 +151,11 @@ impl Mould {
     #[must_use]
     pub fn pod_for(&self, node: &Str) -> Pod {
         let mut pod = self.0.clone();
-        let by_name =
-            Requirement { key: NAME_FIELD, operator: Operator::In, values: vec![node.clone()] };
+        let by_name = LabelRequirement {
+            key: NAME_FIELD,
+            operator: Operator::In,
+            values: vec![node.clone()],
+        };
         let term = NodeSelectorTerm { match_expressions: Vec::new(), match_fields: vec![by_name] };
         let mut affinity: Affinity = pod.spec.affinity.as_deref().cloned().unwrap_or_default();
         let of_node = affinity.node_affinity.get_or_insert_default();

@@ -16,7 +16,8 @@ pub use crate::aliases::controllers_disruption::*;
 use std::sync::Arc;
 
 use crate::api::{
-    Kind, LabelSelector, Object, ObjectKey, Pod, PodDisruptionBudget, Requirement, Resource, Str,
+    Kind, LabelRequirement, LabelSelector, Object, ObjectKey, Pod, PodDisruptionBudget, Resource,
+    Str,
 };
 use crate::kernel::OrderedSet;
 use crate::wire::api::{ApiCall, Part};
@@ -136,7 +137,7 @@ fn warn_of_several(view: &View<'_>, key: &ObjectKey) -> Plan<()> {
 /// Source: kubernetes/apimachinery:pkg/apis/meta/v1/generated.pb.go `LabelSelector.String`.
 fn as_go_prints(selector: &LabelSelector) -> String {
     let label = |(key, value): (&Str, &Str)| format!("{key}: {value},");
-    let requirement = |Requirement { key, operator, values }: &Requirement| {
+    let requirement = |LabelRequirement { key, operator, values }: &LabelRequirement| {
         let values = values.join(" ");
         format!("LabelSelectorRequirement{{Key:{key},Operator:{operator:?},Values:[{values}],}},")
     };

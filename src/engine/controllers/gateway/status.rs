@@ -3,7 +3,7 @@
 use serde_json::{Value, json};
 
 use crate::api::gateway::{GROUP, GatewayRules, Listener, Parent, RouteRules};
-use crate::api::{Service, Stored};
+use crate::api::{Service, Unstructured};
 use crate::wire::gateway_routing_table::{GatewayProgram, GatewayTable, StatusAddress};
 
 use super::super::controller_trait::View;
@@ -20,7 +20,7 @@ type Verdict<'v> = (bool, &'v str, String);
 
 impl Report<'_> {
     /// The status of a GatewayClass.
-    pub(super) fn class(&self, class: &Stored) -> Value {
+    pub(super) fn class(&self, class: &Unstructured) -> Value {
         let message = "Handled by Traefik controller".to_owned();
         let known = class.at("/status/conditions");
         let accepted = self.condition((class, known), "Accepted", (true, "Handled", message));
@@ -28,7 +28,7 @@ impl Report<'_> {
     }
 
     /// The status of a Gateway.
-    pub(super) fn gateway(&self, (object, gateway): (&Stored, &GatewayRules)) -> Value {
+    pub(super) fn gateway(&self, (object, gateway): (&Unstructured, &GatewayRules)) -> Value {
         let listeners: Vec<Value> =
             gateway.listeners.iter().map(|own| self.listener(object, (gateway, own))).collect();
         let wrong: Vec<&str> = gateway
@@ -73,7 +73,7 @@ impl Report<'_> {
         }
     }
 
-    fn listener(&self, object: &Stored, own: (&GatewayRules, &Listener)) -> Value {
+    fn listener(&self, object: &Unstructured, own: (&GatewayRules, &Listener)) -> Value {
         let (gateway, listener) = own;
         let before = object.at("/status/listeners").and_then(Value::as_array);
         let mut before = before.into_iter().flatten();
@@ -119,7 +119,7 @@ impl Report<'_> {
     }
 
     /// The status of an HTTPRoute; null where none of its parents belongs to this controller.
-    pub(super) fn route(&self, object: &Stored, route: &RouteRules) -> Value {
+    pub(super) fn route(&self, object: &Unstructured, route: &RouteRules) -> Value {
         let written = object.at("/spec/parentRefs").and_then(Value::as_array);
         let written = written.into_iter().flatten().zip(&route.parents);
         let parents = written.filter_map(|(written, parent)| {
@@ -178,7 +178,7 @@ impl Report<'_> {
     /// A condition; it keeps its time while it holds, or does not, as before.
     fn condition(
         &self,
-        (object, known): (&Stored, Option<&Value>),
+        (object, known): (&Unstructured, Option<&Value>),
         kind: &str,
         (holds, reason, message): Verdict<'_>,
     ) -> Value {

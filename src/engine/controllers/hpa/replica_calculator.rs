@@ -14,7 +14,7 @@
 use std::sync::Arc;
 
 use crate::api::conditions::ConditionStatus;
-use crate::api::horizontal_pod_autoscaler::{Behavior, ScalingRules};
+use crate::api::horizontal_pod_autoscaler::{ScalingBehavior, ScalingRules};
 use crate::api::pod::PodPhase;
 use crate::api::well_known_constants::{CPU, READY};
 use crate::api::{Pod, Str, Time};
@@ -52,7 +52,7 @@ impl Tolerances {
     /// Source: kubernetes/kubernetes:pkg/controller/podautoscaler/horizontal.go
     /// `tolerancesForHpa`.
     #[must_use]
-    pub fn of(behavior: Option<&Behavior>, config: &Config) -> Self {
+    pub fn of(behavior: Option<&ScalingBehavior>, config: &Config) -> Self {
         let own = |rules: &Option<ScalingRules>| {
             let said = rules.as_ref().and_then(|rules| rules.tolerance);
             said.map_or(config.tolerance, |said| said.nano as f64 / 1e9)

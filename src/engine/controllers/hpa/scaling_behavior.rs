@@ -4,7 +4,7 @@
 //! `convertDesiredReplicasWithBehaviorRate` `calculateScaleUpLimitWithScalingRules`
 //! `storeScaleEvent`; defaults: pkg/apis/autoscaling/v2/defaults.go.
 
-use crate::api::horizontal_pod_autoscaler::{Behavior, ScalingRules};
+use crate::api::horizontal_pod_autoscaler::{ScalingBehavior, ScalingRules};
 use crate::api::{Str, Time};
 use crate::kernel::Span;
 
@@ -117,7 +117,7 @@ pub struct Directions {
 impl Directions {
     /// What an autoscaler's `behavior` says, completed by the defaults.
     #[must_use]
-    pub fn of(behavior: &Behavior) -> Self {
+    pub fn of(behavior: &ScalingBehavior) -> Self {
         Directions {
             up: Rules::default_up().with(behavior.scale_up.as_ref()),
             down: Rules::default_down().with(behavior.scale_down.as_ref()),

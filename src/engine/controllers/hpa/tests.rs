@@ -3,7 +3,7 @@
 use super::super::test_harness::{Rig, key, make_ready, web};
 use super::*;
 use crate::api::horizontal_pod_autoscaler::{
-    Behavior, MetricSpec, MetricTarget, ResourceMetric, ScalingPolicy, ScalingRules,
+    MetricSpec, MetricTarget, ResourceMetric, ScalingBehavior, ScalingPolicy, ScalingRules,
 };
 use crate::api::well_known_constants::CPU;
 use crate::api::{Container, Deployment, Object, ObjectMeta, Quantity, ReplicationController};
@@ -160,7 +160,7 @@ fn a_policy_bounds_the_speed() {
     rig.change::<HorizontalPodAutoscaler>(&key("web"), |scaler| {
         let policy = ScalingPolicy { kind: "Pods".into(), value: 1, period_seconds: 60 };
         let up = ScalingRules { policies: Some(vec![policy]), ..Default::default() };
-        scaler.spec.behavior = Some(Behavior { scale_up: Some(up), scale_down: None });
+        scaler.spec.behavior = Some(ScalingBehavior { scale_up: Some(up), scale_down: None });
     });
     set_pods(&mut rig, 2, 500);
     rig.pass(Span::secs(16));
@@ -178,7 +178,7 @@ fn an_autoscaler_may_have_a_tolerance_of_its_own() {
     let mut rig = rig(3);
     rig.change::<HorizontalPodAutoscaler>(&key("web"), |scaler| {
         let up = ScalingRules { tolerance: Some(Quantity::from_milli(500)), ..Default::default() };
-        scaler.spec.behavior = Some(Behavior { scale_up: Some(up), scale_down: None });
+        scaler.spec.behavior = Some(ScalingBehavior { scale_up: Some(up), scale_down: None });
     });
     set_pods(&mut rig, 3, 350);
     rig.pass(Span::secs(16));

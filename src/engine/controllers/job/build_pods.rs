@@ -6,7 +6,7 @@
 use std::sync::Arc;
 
 use crate::api::job::CompletionMode;
-use crate::api::pod_env::{EnvVar, EnvVarSource, FieldSelector};
+use crate::api::pod_env::{EnvVar, EnvVarSource, ObjectFieldSelector};
 use crate::api::{Container, Job, Kind, ObjectMeta, Pod, PodSpec, Str};
 
 use super::super::controller_ref_manager::owner_reference;
@@ -46,7 +46,7 @@ fn with_index(container: &Container) -> Container {
     let mut container = container.clone();
     if !container.env.iter().any(|known| known.name == INDEX_VARIABLE) {
         let field_path = format!("metadata.labels['{COMPLETION_INDEX}']").into();
-        let field = FieldSelector { field_path, ..FieldSelector::default() };
+        let field = ObjectFieldSelector { field_path, ..ObjectFieldSelector::default() };
         let from = EnvVarSource { field_ref: Some(field), ..EnvVarSource::default() };
         let value_from = Some(Arc::new(from));
         container.env.push(EnvVar { name: INDEX_VARIABLE, value_from, ..EnvVar::default() });

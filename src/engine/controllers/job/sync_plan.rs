@@ -10,7 +10,7 @@
 
 use std::sync::Arc;
 
-use crate::api::cron_schedule::as_go_holds;
+use crate::api::cron_schedule::wrap_like_go_duration;
 use crate::api::job::{CompletionMode, FAILED, FAILURE_TARGET, SUCCESS_CRITERIA_MET, SUSPENDED};
 use crate::api::pod::RestartPolicy;
 use crate::api::{Condition, ConditionStatus, Conditions, Job, Pod, PodPhase, Str, Time, Uid};
@@ -243,7 +243,7 @@ impl SyncPlan {
         }
         let deadline = spec.active_deadline_seconds.filter(|_| !spec.suspend);
         if let (Some(seconds), Some(start)) = (deadline, self.job.status.start_time) {
-            let allowed = Span::secs(u64::try_from(as_go_holds(seconds)).unwrap_or(0));
+            let allowed = Span::secs(u64::try_from(wrap_like_go_duration(seconds)).unwrap_or(0));
             let left = allowed.saturating_sub(self.now.0.since(start.0));
             if left.is_zero() {
                 let message = "Job was active longer than specified deadline";

@@ -7,7 +7,7 @@
 use crate::api::persistent_volume::VolumeNodeAffinity;
 use crate::api::pod::{NodeSelector, NodeSelectorTerm};
 use crate::api::storage_capacity::Capacity;
-use crate::api::{Kind, Node, Operator, PersistentVolume, Requirement};
+use crate::api::{Kind, LabelRequirement, Node, Operator, PersistentVolume};
 use crate::wire::api::{ApiCall, Part};
 
 use super::View;
@@ -44,7 +44,7 @@ pub(super) fn take(
     let is_near = |own: &Capacity| node.is_none_or(|node| own.is_near(&node.metadata.labels));
     let room = all.iter().find(|own| own.holds(bytes) && is_near(own)).ok_or(EXHAUSTED)?;
     if let Some(topology) = room.topology.as_ref().filter(|own| !own.is_empty()) {
-        let labels = topology.match_labels.iter().map(|(key, value)| Requirement {
+        let labels = topology.match_labels.iter().map(|(key, value)| LabelRequirement {
             key: key.clone(),
             operator: Operator::In,
             values: vec![value.clone()],

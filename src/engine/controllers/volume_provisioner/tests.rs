@@ -91,7 +91,7 @@ fn provisioners_with_a_slash_make_volumes_of_other_kinds_or_are_gone() {
             continue;
         };
         let json = Object::from(PersistentVolume::clone(volume));
-        let errors = crate::api::validation::create(&json);
+        let errors = crate::api::validation::validate_create(&json);
         assert!(errors.is_empty(), "{provisioner}: {errors:?}");
         let json = json.to_json().to_string();
         assert!(!source.is_empty() && json.contains(source), "{provisioner}: {json}");

@@ -25,8 +25,8 @@ use serde_json::{Value, json};
 use crate::api::device_taint_rule::DeviceTaint;
 use crate::api::device_taints::taints_of;
 use crate::api::resource_claims::{
-    Allocated, DeviceId, allocated, can_be_reserved, is_made_for, named, pod_claims, reservation,
-    reserved_for, with_status,
+    AllocationResult, DeviceId, can_be_reserved, claim_allocation, is_generated_for, pod_claims,
+    referenced_claim, reservation, reserved_for, with_status,
 };
 use crate::api::{Kind, Labels, Object, ObjectKey, Pod, Str};
 use crate::kernel::OrderedSet;
@@ -71,7 +71,7 @@ pub(super) struct Device {
 #[derive(Clone, Debug, Default)]
 pub struct Wishes {
     /// Claims that have their devices, with the place of those.
-    settled: Vec<(Object, Allocated)>,
+    settled: Vec<(Object, AllocationResult)>,
     /// Claims that get theirs with the pod.
     open: Vec<(Object, Vec<Request>)>,
     /// Extended resources that devices serve where a machine has none of its own.
@@ -101,7 +101,7 @@ impl Devices {
         if claim.meta().is_terminating() {
             return Err(format!("resourceclaim \"{}\" is being deleted", claim.meta().name));
         }
-        match allocated(claim) {
+        match claim_allocation(claim) {
             Some(_)
                 if !can_be_reserved(claim) && !reserved_for(claim).contains(&pod.metadata.uid) =>
             {
@@ -128,13 +128,13 @@ impl Devices {
             return Err("the device claims of the cluster are not known yet".to_owned());
         }
         for wish in &wanted {
-            let claim = match named(pod, wish) {
+            let claim = match referenced_claim(pod, wish) {
                 Some(key) => self.claim(&key).ok_or_else(|| {
                     format!("resourceclaim.resource.k8s.io \"{}\" not found", key.name)
                 })?,
                 None => {
                     let made =
-                        self.all(Kind::ResourceClaim).find(|own| is_made_for(own, pod, wish));
+                        self.all(Kind::ResourceClaim).find(|own| is_generated_for(own, pod, wish));
                     made.ok_or_else(|| {
                         format!(
                             "pod \"{}/{}\": ResourceClaim not created yet",
@@ -160,7 +160,7 @@ impl Devices {
     /// Every device that drivers offer.
     fn offered(&self) -> Vec<Device> {
         let mut taken = OrderedSet::new();
-        for allocation in self.all(Kind::ResourceClaim).filter_map(allocated) {
+        for allocation in self.all(Kind::ResourceClaim).filter_map(claim_allocation) {
             let results = allocation.devices.results.into_iter();
             taken.extend(results.filter(|own| !own.admin_access).map(|own| own.id));
         }

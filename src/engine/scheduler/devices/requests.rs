@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use serde_json::Value as Json;
 
-use crate::api::cel::{Expression, Key, Value, Variables};
+use crate::api::cel::{Expression, MapKey, Value, Variables};
 use crate::api::device_taints::DeviceToleration;
 use crate::api::{Object, Quantity, Str};
 use crate::kernel::OrderedMap;
@@ -118,7 +118,7 @@ impl Variables for Seen {
 }
 
 fn map(pairs: impl IntoIterator<Item = (String, Value)>) -> Value {
-    let pairs = pairs.into_iter().map(|(key, value)| (Key::Text(key.into()), value));
+    let pairs = pairs.into_iter().map(|(key, value)| (MapKey::Text(key.into()), value));
     Value::Map(Arc::new(pairs.collect()))
 }
 

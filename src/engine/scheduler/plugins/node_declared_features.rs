@@ -4,7 +4,7 @@
 //! Source: kubernetes/kubernetes:pkg/scheduler/framework/plugins/nodedeclaredfeatures.
 
 use crate::api::Str;
-use crate::api::declared_features::required;
+use crate::api::declared_features::required_features;
 use crate::scheduler::cluster_events::ClusterEvent;
 use crate::scheduler::cluster_snapshot::Snapshot;
 use crate::scheduler::fit_error::{Reason, Rejection};
@@ -23,7 +23,7 @@ impl FilterPlugin for NodeDeclaredFeatures {
     type State = Vec<Str>;
 
     fn pre_filter(&self, info: &PodInfo, snapshot: &mut Snapshot) -> PreFiltered<Self::State> {
-        let needed = required(&info.pod.spec);
+        let needed = required_features(&info.pod.spec);
         if needed.is_empty() || snapshot.ignores_declared_features {
             PreFiltered::Skip
         } else {

@@ -2,7 +2,7 @@
 //!
 //! Source: kubernetes/kubernetes:pkg/scheduler/framework/plugins/nodeunschedulable.
 
-use crate::api::toleration::tolerated;
+use crate::api::toleration::is_tolerated;
 use crate::api::well_known_constants::TAINT_UNSCHEDULABLE;
 use crate::api::{Str, Taint, TaintEffect, Toleration};
 use crate::scheduler::cluster_events::ClusterEvent;
@@ -25,7 +25,7 @@ fn tolerates(tolerations: &[Toleration]) -> bool {
         effect: TaintEffect::NoSchedule,
         time_added: None,
     };
-    tolerated(&cordon, tolerations, false)
+    is_tolerated(&cordon, tolerations, false)
 }
 
 impl FilterPlugin for NodeUnschedulable {

@@ -3,7 +3,7 @@
 //! Simplified: disks that wait to be detached do not count.
 //! Source: kubernetes/kubernetes:pkg/scheduler/framework/plugins/nodevolumelimits/csi.go.
 
-use crate::api::volume_source::Medium;
+use crate::api::volume_source::StorageMedium;
 use crate::api::{Pod, Str};
 use crate::kernel::OrderedSet;
 use crate::scheduler::cluster_events::ClusterEvent;
@@ -26,8 +26,8 @@ type Disk = (Str, Str);
 /// The disks of a pod; those that are not made yet by their claims.
 fn disks(claims: &Claims, pod: &Pod) -> OrderedSet<Disk> {
     let there = claims.volumes_of(pod).filter_map(|own| match own.medium() {
-        Medium::Disk { driver, handle } => Some((driver, handle)),
-        Medium::Machine(_) | Medium::Server(_) => None,
+        StorageMedium::Disk { driver, handle } => Some((driver, handle)),
+        StorageMedium::Machine(_) | StorageMedium::Server(_) => None,
     });
     let namespace = &pod.metadata.namespace;
     let all = claimed(pod).filter_map(|name| claims.get(namespace, &name));

@@ -3,7 +3,7 @@
 //!
 //! Source: kubernetes/kubernetes:pkg/scheduler/framework/plugins/tainttoleration.
 
-use crate::api::toleration::{find_untolerated, tolerated};
+use crate::api::toleration::{find_untolerated, is_tolerated};
 use crate::api::{Node, TaintEffect, Toleration};
 use crate::scheduler::cluster_events::ClusterEvent;
 use crate::scheduler::cluster_snapshot::Snapshot;
@@ -74,7 +74,7 @@ impl ScorePlugin for TaintToleration {
         }
         let mild = node.taints().iter().filter(|t| t.effect == TaintEffect::PreferNoSchedule);
         let counted =
-            mild.filter(|taint| !tolerated(taint, tolerations, self.comparison_operators));
+            mild.filter(|taint| !is_tolerated(taint, tolerations, self.comparison_operators));
         i64::try_from(counted.count()).unwrap_or(i64::MAX)
     }
 

@@ -3,7 +3,7 @@
 use super::container_commands::with_script;
 use super::object_index::Objects;
 use super::{Caveat, Turn};
-use crate::api::rbac::{Caller, Policy, Target};
+use crate::api::rbac::{RbacPolicy, RbacUser, RequestTarget};
 use crate::api::{Kind, Object, PodSpec, Str};
 use crate::scenario::manifest::SYSTEM_NAMESPACES;
 
@@ -67,14 +67,14 @@ pub(super) fn missing(objects: &Objects<'_>) -> Vec<Caveat> {
                 || text.split_whitespace().any(is_token)
                 || container.env.iter().any(|own| own.name == "KUBECONFIG");
             for (verbs, kind) in calls(&text).into_iter().filter(|_| !is_other) {
-                let policy = policy.get_or_insert_with(|| Policy::of(objects.iter().copied()));
-                let target = Target::Resource {
+                let policy = policy.get_or_insert_with(|| RbacPolicy::of(objects.iter().copied()));
+                let target = RequestTarget::Resource {
                     group: kind.group(),
                     resource: kind.plural(),
                     subresource: "",
                     name: "",
                 };
-                let caller = Caller { name: &name, groups: &groups };
+                let caller = RbacUser { name: &name, groups: &groups };
                 // A rule for one object or one part of it counts, too.
                 let may = |verb: &&str| {
                     policy.allows(caller, namespace, (verb, target)).is_some()
@@ -125,14 +125,14 @@ pub(super) fn astray(objects: &Objects<'_>) -> Vec<Caveat> {
     if meant.is_empty() {
         return Vec::new();
     }
-    let policy = Policy::of(objects.iter().copied());
+    let policy = RbacPolicy::of(objects.iter().copied());
     let mut doubts = Vec::new();
     for object in objects.iter().filter(|it| it.pod_spec().is_some()) {
         let account = object.pod_spec().map(account_of).unwrap_or_default();
         let own = &object.meta().namespace;
         let caller = format!("system:serviceaccount:{own}:{account}");
         let has_rights = || {
-            let caller = Caller { name: &caller, groups: &[] };
+            let caller = RbacUser { name: &caller, groups: &[] };
             policy.rules(caller, own).next().is_some()
         };
         let other =

@@ -1,7 +1,7 @@
 //! Caveats for NetworkPolicies when the caller is unspecified.
 
 use super::{Caveat, Turn};
-use crate::api::network_policy::{Direction, PolicyRules};
+use crate::api::network_policy::{PolicyDirection, PolicyRules};
 use crate::api::{Object, ObjectMeta, PodSpec, Service};
 use crate::programs::Catalog;
 use crate::programs::shell::{self, Need};
@@ -28,9 +28,9 @@ pub(in crate::scenario) fn strangers(objects: &[&Object], traffic: &[Traffic]) -
             let Some(rules) = rules.flatten() else { continue };
             let isolates = behind.iter().any(|it| {
                 let labels = it.template().map_or(&it.meta().labels, |it| &it.metadata.labels);
-                rules.isolates(Direction::Ingress, labels)
+                rules.isolates(PolicyDirection::Ingress, labels)
             });
-            if isolates && rules.asks_who(Direction::Ingress) {
+            if isolates && rules.asks_who(PolicyDirection::Ingress) {
                 let client = Some(client.name.value.clone());
                 doubts.push(Caveat { client, ..Caveat::new(policy, "spec.ingress", Turn::Blocks) });
             }

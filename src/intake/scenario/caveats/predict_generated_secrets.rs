@@ -5,7 +5,7 @@ use super::object_index::Objects;
 use super::{may, needs};
 use crate::api::pod_env::EnvVar;
 use crate::api::pod_volumes::Volume;
-use crate::api::rbac::{Caller, Policy, Target};
+use crate::api::rbac::{RbacPolicy, RbacUser, RequestTarget};
 use crate::api::service_account::DEFAULT_SERVICE_ACCOUNT;
 use crate::api::{Kind, Object, Str};
 use crate::kernel::{OrderedMap, OrderedSet};
@@ -58,7 +58,7 @@ pub(in crate::scenario) fn secrets(catalog: &Catalog, manifests: &[&Manifest]) -
         return Vec::new();
     }
     let objects = Objects::in_all(manifests.iter().copied());
-    let policy = Policy::of(objects.iter().copied());
+    let policy = RbacPolicy::of(objects.iter().copied());
     let may_make = |own: &&Object| speaks_of_making(own) && may_create(own, &policy, Kind::Secret);
     let makers: Vec<&Object> = objects.iter().copied().filter(may_make).collect();
     let issued = issued(catalog, &items().collect::<Vec<_>>());
@@ -133,14 +133,14 @@ fn issued(catalog: &Catalog, items: &[&ManifestObject]) -> OrderedSet<(String, S
 }
 
 /// Whether the account of an object's pods may create objects of a kind in its namespace.
-pub(super) fn may_create(object: &Object, policy: &Policy, kind: Kind) -> bool {
+pub(super) fn may_create(object: &Object, policy: &RbacPolicy, kind: Kind) -> bool {
     may_do(object, policy, ("create", kind), &object.meta().namespace)
 }
 
 /// The same for any verb and namespace; an empty one means all.
 pub(super) fn may_do(
     object: &Object,
-    policy: &Policy,
+    policy: &RbacPolicy,
     (verb, kind): (&str, Kind),
     place: &str,
 ) -> bool {
@@ -150,8 +150,8 @@ pub(super) fn may_do(
     let account = if account.is_empty() { usual.as_str() } else { account };
     let name = format!("system:serviceaccount:{namespace}:{account}");
     let (group, resource) = (kind.group(), kind.facts().plural);
-    let target = Target::Resource { group, resource, subresource: "", name: "" };
-    let caller = Caller { name: &name, groups: &[] };
+    let target = RequestTarget::Resource { group, resource, subresource: "", name: "" };
+    let caller = RbacUser { name: &name, groups: &[] };
     policy.allows(caller, place, (verb, target)).is_some()
 }
 

@@ -3,7 +3,7 @@
 
 use super::object_index::Objects;
 use super::{Caveat, Turn, may, predict_generated_secrets};
-use crate::api::rbac::Policy;
+use crate::api::rbac::RbacPolicy;
 use crate::api::{Kind, Service};
 use crate::scenario::manifest::Manifest;
 
@@ -21,7 +21,7 @@ pub(super) fn services(manifests: &[&Manifest], objects: &Objects<'_>) -> Vec<Ca
         if kinds.peek().is_none() {
             return false;
         }
-        let policy = Policy::of(items().map(|item| &item.object));
+        let policy = RbacPolicy::of(items().map(|item| &item.object));
         kinds.any(|kind| {
             items().any(|item| predict_generated_secrets::may_create(&item.object, &policy, kind))
         })

@@ -5,7 +5,7 @@ use std::cell::LazyCell;
 
 use super::object_index::Objects;
 use super::{Caveat, Turn, predict_generated_secrets};
-use crate::api::rbac::Policy;
+use crate::api::rbac::RbacPolicy;
 use crate::api::{DaemonSet, Kind, Object, prometheus_operator};
 use crate::controllers::longhorn_pod_labels::own_labels;
 use crate::controllers::prometheus_operator::{operator_in, stateful_set, unknown_fields};
@@ -37,7 +37,7 @@ fn labelled(object: &Object) -> Option<Object> {
 
 /// Missing rights, flags and fields by which the real programs would make something else, or nothing.
 pub(super) fn hindrances(all: &Objects<'_>) -> Vec<Caveat> {
-    let policy = LazyCell::new(|| Policy::of(all.iter().copied()));
+    let policy = LazyCell::new(|| RbacPolicy::of(all.iter().copied()));
     let lacks = |object: &Object, (verb, kind): (&str, Kind), namespace: &str| {
         let field = format!("{verb} {}", kind.facts().plural);
         let is_allowed =

@@ -183,7 +183,7 @@ impl Check<'_> {
             (Kind::StorageClass, name) => name == "standard",
             (kind, name) => {
                 let home = if kind.is_namespaced() { namespace.as_str() } else { "" };
-                rbac::is_usual(*kind, &ObjectKey::new(home, name))
+                rbac::is_default_object(*kind, &ObjectKey::new(home, name))
             }
         }
     }

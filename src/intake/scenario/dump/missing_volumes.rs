@@ -4,8 +4,8 @@ use serde_json::{Value as Json, json};
 
 use crate::api::persistent_volume::PROVISIONED_BY;
 use crate::api::persistent_volume_claim::{PROVISIONER, SELECTED_NODE, class_of_template};
-use crate::api::storage_capacity::is_tracked;
-use crate::api::volume_source::is_server;
+use crate::api::storage_capacity::tracks_capacity;
+use crate::api::volume_source::is_file_server_driver;
 use crate::api::well_known_constants::LABEL_ZONE;
 use crate::api::{
     Kind, Node, Object, PersistentVolume, PersistentVolumeClaim, Resource as _, StatefulSet,
@@ -31,7 +31,9 @@ pub(super) fn missing(objects: &[&Object]) -> Vec<Object> {
         let driver = annotations.get(&PROVISIONER).cloned().unwrap_or_else(|| UNKNOWN.into());
         let node = annotations.get(&SELECTED_NODE);
         if claim.is_bound() && !is_there(Kind::PersistentVolume, &claim.spec.volume_name) {
-            let zone = node.filter(|_| !is_server(&driver)).and_then(|name| zone(objects, name));
+            let zone = node
+                .filter(|_| !is_file_server_driver(&driver))
+                .and_then(|name| zone(objects, name));
             make(Kind::PersistentVolume, volume(claim, &driver, zone));
         }
         if !claim.class().is_empty() {
@@ -75,7 +77,7 @@ fn unpublished<'o>(objects: &'o [&'o Object], made: &'o [Object]) -> impl Iterat
     let classes = objects.iter().copied().chain(made).filter_map(StorageClass::of);
     let tracked = classes.filter(move |class| {
         let mut drivers = objects.iter().filter(|own| own.kind() == Kind::CSIDriver);
-        is_left_out && drivers.any(|own| own.meta().name == class.driver() && is_tracked(own))
+        is_left_out && drivers.any(|own| own.meta().name == class.driver() && tracks_capacity(own))
     });
     tracked.filter_map(|class| {
         let name = class.metadata.name.as_str();

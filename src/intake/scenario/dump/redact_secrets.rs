@@ -2,7 +2,7 @@
 //! and others keep in annotations. The source text is redacted too while it is read, since it
 //! appears in diagnostics and recordings.
 
-use crate::api::pod_env::UNTOLD;
+use crate::api::pod_env::REDACTED_VALUE;
 use crate::api::well_known_constants::ANNOTATION_LAST_APPLIED;
 use crate::scenario::diagnostic::{Diagnostic, Diagnostics};
 use crate::scenario::source::{FileId, Files, Span};
@@ -181,9 +181,9 @@ fn field(node: &mut Node, name: &str, (is_read, found): (bool, &mut Vec<Hidden>)
 }
 
 fn hide(node: &mut Node, (is_read, found): (bool, &mut Vec<Hidden>)) {
-    if !matches!(&node.value, Value::Null) && !matches!(node.text(), Some("" | UNTOLD)) {
+    if !matches!(&node.value, Value::Null) && !matches!(node.text(), Some("" | REDACTED_VALUE)) {
         found.push((node.span, is_read));
-        node.value = Value::Str(if is_read { UNTOLD } else { "" }.to_owned());
+        node.value = Value::Str(if is_read { REDACTED_VALUE } else { "" }.to_owned());
     }
 }
 
@@ -197,7 +197,7 @@ fn blank(text: &str, places: &[Hidden]) -> String {
         let short = part.iter().take(3).take_while(|byte| !matches!(byte, b'\n' | b'\r')).count();
         let instead = match (is_read, short) {
             (true, 3..) => "\".\"",
-            (true, _) => UNTOLD,
+            (true, _) => REDACTED_VALUE,
             (false, 2..) => "\"\"",
             (false, _) => "~",
         };

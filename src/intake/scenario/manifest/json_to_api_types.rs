@@ -4,7 +4,7 @@ use serde_json::{Value as Json, json};
 
 use super::accepted_kinds::KindRow;
 use super::explicit_nulls::Nulls;
-use crate::api::custom_resources::is_defined;
+use crate::api::custom_resources::is_defined_by_crd;
 use crate::api::json_deserializer::remove_nulls;
 use crate::api::{Kind, Object, well_known_constants};
 use crate::scenario::diagnostic::Diagnostic;
@@ -252,7 +252,7 @@ fn without_server_fields(kind: Kind, json: &mut Json) {
     }
     // Of a custom resource only its definition tells whether the status is the server's.
     if kind != Kind::Node
-        && !is_defined(kind)
+        && !is_defined_by_crd(kind)
         && let Some(object) = json.as_object_mut()
     {
         object.remove("status");

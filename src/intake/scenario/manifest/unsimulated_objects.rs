@@ -2,7 +2,7 @@
 
 use super::document_to_object::Manifest;
 use super::prerequisites::Definitions;
-use crate::api::kind_metadata::Effect;
+use crate::api::kind_metadata::KindSupport;
 use crate::api::{Kind, gateway, prometheus_operator};
 use crate::controllers::prometheus_operator::operator_in;
 use crate::kernel::OrderedMap;
@@ -21,7 +21,7 @@ pub(crate) fn note_stored_only(manifests: &[&Manifest], found: &mut Diagnostics)
     let is_only_stored = |kind: Kind| {
         let is_acted_on = gateway::KINDS.contains(&kind)
             || has_operator && prometheus_operator::KINDS.contains(&kind);
-        kind.facts().effect == Effect::Stored
+        kind.facts().effect == KindSupport::Stored
             && !AS_IN_LIFE.contains(&kind)
             && !is_acted_on
             && (!matches!(kind, Kind::Custom(_)) || defined.find(kind).is_some())

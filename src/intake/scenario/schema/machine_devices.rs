@@ -4,7 +4,7 @@ use serde::Deserialize;
 use serde_json::{Map, Value, json};
 
 use super::Scalar;
-use crate::api::resource_claims::Offer;
+use crate::api::resource_claims::DriverDevices;
 use crate::kernel::OrderedMap;
 
 /// Equal devices of one driver: `(driver: "gpu.example.com", count: 2, attributes: {"model": "a100"})`.
@@ -39,12 +39,12 @@ fn typed(value: &Scalar) -> Value {
 }
 
 /// What the drivers of a machine offer: one entry for each, with all its devices.
-pub(crate) fn offers(all: &[Devices]) -> Vec<Offer> {
-    let mut offers: Vec<Offer> = Vec::new();
+pub(crate) fn offers(all: &[Devices]) -> Vec<DriverDevices> {
+    let mut offers: Vec<DriverDevices> = Vec::new();
     for own in all {
         let place = offers.iter().position(|offer| offer.driver == own.driver.as_str());
         let place = place.unwrap_or_else(|| {
-            offers.push(Offer { driver: own.driver.as_str().into(), devices: Vec::new() });
+            offers.push(DriverDevices { driver: own.driver.as_str().into(), devices: Vec::new() });
             offers.len() - 1
         });
         for _ in 0..own.count {

@@ -3,10 +3,10 @@
 //! Whoever comes that way gets an error, with any controller. So it is a fault, as a Service without pods is.
 //! Only a file with nothing but the way in gets a word instead: what stands behind it comes with another.
 
-use crate::api::gateway::{GATEWAY, RouteRules, Rule};
+use crate::api::gateway::{GATEWAY, HttpRouteRule, RouteRules};
 use crate::api::ingress::IngressRules;
 use crate::api::service::ServiceType;
-use crate::api::{IntOrString, Kind, Object, ObjectKey, Resource as _, Service, Stored, Str};
+use crate::api::{IntOrString, Kind, Object, ObjectKey, Resource as _, Service, Str, Unstructured};
 use crate::observe::Model;
 
 use super::{Missing, Why};
@@ -41,7 +41,9 @@ pub(super) fn no_way(route: &Object, model: &Model) -> Option<Why> {
         return Some(Why::NotServed(format!("Gateway {} not found", gateway.name).into()));
     }
     let mut all_there = true;
-    for backend in rules.rules.iter().flat_map(Rule::leads_to).filter(|own| own.is_service()) {
+    for backend in
+        rules.rules.iter().flat_map(HttpRouteRule::leads_to).filter(|own| own.is_service())
+    {
         let (key, port) = (backend.service(home), backend.port());
         let has_port = |service: &Service| service.spec.ports.iter().any(|own| own.port == port);
         match lacks((&key, port.to_string().into()), model, &has_port) {
@@ -72,7 +74,7 @@ fn lacks(
 
 /// What the controller of a route says against it; that a backend is missing counts only where all
 /// Services are there.
-fn not_served(route: &Stored, all_there: bool) -> Option<Str> {
+fn not_served(route: &Unstructured, all_there: bool) -> Option<Str> {
     let parents = route.at("/status/parents")?.as_array()?;
     let mut all = parents.iter().filter_map(|own| own["conditions"].as_array()).flatten();
     let wrong = all.find(|own| {

@@ -2,7 +2,7 @@
 
 use prova::api::Job;
 use prova::api::cron_schedule::Schedule;
-use prova::api::time_zone::{Unix, Zone, days};
+use prova::api::time_zone::{TimeZone, UnixSeconds, days};
 use prova::controllers::cronjob::{by_start, schedule_times};
 use prova::kernel::Span;
 use serde_json::{Value, json};
@@ -12,15 +12,15 @@ use super::super::fixtures::{list, text};
 use super::{NOW, at};
 
 /// `2016-05-19T10:00:00Z`.
-fn moment(value: &Value) -> Option<Unix> {
+fn moment(value: &Value) -> Option<UnixSeconds> {
     let text = value.as_str()?;
     let part = |range: std::ops::Range<usize>| text.get(range)?.parse::<i64>().ok();
     let day = days(part(0..4)?, part(5..7)?, part(8..10)?);
     Some(day * 86_400 + part(11..13)? * 3600 + part(14..16)? * 60 + part(17..19)?)
 }
 
-fn schedule(input: &Value) -> Result<(Schedule, Unix, Unix), String> {
-    let schedule = Schedule::parse(text_or(input, "schedule", ""), Zone::default())?;
+fn schedule(input: &Value) -> Result<(Schedule, UnixSeconds, UnixSeconds), String> {
+    let schedule = Schedule::parse(text_or(input, "schedule", ""), TimeZone::default())?;
     let since = moment(&input["last_schedule"]).or_else(|| moment(&input["created"]));
     Ok((schedule, since.ok_or("no beginning")?, moment(&input["now"]).ok_or("no now")?))
 }

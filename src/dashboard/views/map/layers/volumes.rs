@@ -1,6 +1,6 @@
 //! Builds the volumes layer: each pod's claims and folders, the disk behind them, and its data.
 
-use crate::api::volume_source::Medium;
+use crate::api::volume_source::StorageMedium;
 use crate::api::well_known_constants::NS_KUBE_SYSTEM;
 use crate::api::{
     Kind, ObjectKey, PersistentVolume, PersistentVolumeClaim, Pod, Resource as _, Str,
@@ -162,9 +162,9 @@ fn of_claim(scene: &Scene<'_>, key: &ObjectKey, node: &str) -> (Card, Option<Car
         return (Card { state: card.state.max(State::Starting), ..card }, None);
     };
     let (kind, footer) = match volume.medium() {
-        Medium::Machine(_) => (W::OnMachine, node.to_owned()),
-        Medium::Server(_) => (W::OnServer, String::new()),
-        Medium::Disk { .. } => match attached_to(scene, volume).join(", ") {
+        StorageMedium::Machine(_) => (W::OnMachine, node.to_owned()),
+        StorageMedium::Server(_) => (W::OnServer, String::new()),
+        StorageMedium::Disk { .. } => match attached_to(scene, volume).join(", ") {
             nodes if nodes.is_empty() => (W::Disk, word(W::Detached)),
             nodes => (W::Disk, W::Attached.fill(scene.lang, &[("node", nodes)])),
         },

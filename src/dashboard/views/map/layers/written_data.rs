@@ -1,6 +1,6 @@
 //! Finds out what became of the files that programs wrote, and of the orders that databases kept.
 
-use crate::api::volume_source::Medium;
+use crate::api::volume_source::StorageMedium;
 use crate::api::{Kind, Object, ObjectKey, Pod, PodPhase, Str};
 use crate::dashboard::view_context::Scene;
 use crate::dashboard::views::shared_helpers::shown;
@@ -189,9 +189,9 @@ fn place_of_claim(scene: &Scene<'_>, id: FactId, claim: &ObjectKey, node: &Str) 
     let Object::PersistentVolume(volume) = now.or_else(last)? else { return None };
     // Deleting the object of a retained volume leaves its disk alone.
     let exists = now.is_some() || volume.spec.persistent_volume_reclaim_policy == "Retain";
-    exists.then(
-        || if matches!(volume.medium(), Medium::Machine(_)) { node.clone() } else { key.name },
-    )
+    exists.then(|| {
+        if matches!(volume.medium(), StorageMedium::Machine(_)) { node.clone() } else { key.name }
+    })
 }
 
 /// What the headline says of files that are lost or out of reach.

@@ -3,8 +3,8 @@
 //! Simplified: an authorizer outside the server says what it has said before.
 //! Source: kubernetes/apiserver:pkg/cel/library/authz.go `Authorize`.
 
-use crate::api::cel::{Check, Decision};
-use crate::api::rbac::{Policy, Target};
+use crate::api::cel::{AuthorizerCheck, AuthorizerDecision};
+use crate::api::rbac::{RbacPolicy, RequestTarget};
 
 use super::super::super::authenticate::{Class, Identity};
 use super::super::super::authorize::{Attributes as Asked, Resource, authorize};
@@ -16,7 +16,7 @@ const VERBS: [&str; 8] =
 
 impl Attributes<'_> {
     /// What whoever sends this write may do, or a service account that the expression names.
-    pub(super) fn decide(&self, check: &Check, verb: &str) -> Decision {
+    pub(super) fn decide(&self, check: &AuthorizerCheck, verb: &str) -> AuthorizerDecision {
         let account = check.account.as_ref().map(|(namespace, name)| {
             let user = arcstr::format!("system:serviceaccount:{namespace}:{name}");
             Identity::known(user, Vec::new())
@@ -27,14 +27,14 @@ impl Attributes<'_> {
             (Some(who), Some(rights)) if who.has_usual_roles() && check.path.is_empty() => {
                 let (group, resource) = (check.group.as_str(), check.resource.as_str());
                 let (subresource, name) = (check.subresource.as_str(), check.name.as_str());
-                let asked = (verb, Target::Resource { group, resource, subresource, name });
-                let policy = rights.policy.unwrap_or(Policy::usual());
+                let asked = (verb, RequestTarget::Resource { group, resource, subresource, name });
+                let policy = rights.policy.unwrap_or(RbacPolicy::usual());
                 policy.allows(who.caller(), &check.namespace, asked).is_some()
             }
             // Add-ons have what they ask for, and no roles that are written down.
             (Some(who), _) if who.class == Class::Component => VERBS.contains(&verb),
             (Some(who), Some(rights)) if !check.path.is_empty() => {
-                let target = Target::Url(&check.path);
+                let target = RequestTarget::Url(&check.path);
                 let policy = rights.policy;
                 policy.is_some_and(|own| own.allows(who.caller(), "", (verb, target)).is_some())
             }
@@ -51,6 +51,6 @@ impl Attributes<'_> {
                 authorize(who, &asked, rights).is_ok()
             }
         };
-        Decision { allowed, reason: String::new() }
+        AuthorizerDecision { allowed, reason: String::new() }
     }
 }

@@ -4,7 +4,9 @@ use std::cell::{Cell, OnceCell};
 
 use serde_json::{Value as Json, json};
 
-use crate::api::cel::{Check, Decision, Expression, Special, Value, Variables};
+use crate::api::cel::{
+    AuthorizerCheck, AuthorizerDecision, Expression, OpaqueValue, Value, Variables,
+};
 use crate::api::{Kind, Namespace, Object, ObjectKey, Str};
 
 use super::super::{Attributes, Operation, Stop};
@@ -93,18 +95,18 @@ impl Seen<'_> {
             "request" => &self.input.request,
             "namespaceObject" => &self.input.namespace,
             "params" => self.params,
-            "authorizer" => return Some(Ok(Special::Check(Check::default()).into())),
+            "authorizer" => return Some(Ok(OpaqueValue::Check(AuthorizerCheck::default()).into())),
             "authorizer.requestResource" => {
                 let Attributes { kind, key, subresource, .. } = self.input.call;
-                let check = Check {
+                let check = AuthorizerCheck {
                     group: kind.group().to_owned(),
                     resource: kind.plural().to_owned(),
                     subresource: subresource.to_owned(),
                     namespace: key.namespace.to_string(),
                     name: key.name.to_string(),
-                    ..Check::default()
+                    ..AuthorizerCheck::default()
                 };
-                return Some(Ok(Special::Check(check).into()));
+                return Some(Ok(OpaqueValue::Check(check).into()));
             }
             _ => return self.variable(name.strip_prefix("variables.")?, count),
         };
@@ -233,7 +235,7 @@ impl Variables for Seen<'_> {
         self.named(name, self.variables.len())
     }
 
-    fn decide(&self, check: &Check, verb: &str) -> Decision {
+    fn decide(&self, check: &AuthorizerCheck, verb: &str) -> AuthorizerDecision {
         self.input.call.decide(check, verb)
     }
 }
@@ -243,7 +245,7 @@ impl Variables for Before<'_> {
         self.0.named(name, self.1)
     }
 
-    fn decide(&self, check: &Check, verb: &str) -> Decision {
+    fn decide(&self, check: &AuthorizerCheck, verb: &str) -> AuthorizerDecision {
         self.0.decide(check, verb)
     }
 }

@@ -21,7 +21,7 @@ mod webhook;
 use serde_json::Value;
 
 use crate::api::cel::{BUDGET, CONDITIONS_BUDGET, Expression};
-use crate::api::{Kind, Object, Stored, Str};
+use crate::api::{Kind, Object, Str, Unstructured};
 use crate::kernel::OrderedMap;
 use crate::wire::admission_webhook_messages::WebhookSaid;
 
@@ -99,7 +99,7 @@ impl Registrations {
     }
 }
 
-fn stored(object: &Object) -> Option<&Stored> {
+fn stored(object: &Object) -> Option<&Unstructured> {
     if let Object::Stored(own) = object { Some(own) } else { None }
 }
 

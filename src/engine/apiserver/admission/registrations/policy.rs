@@ -6,7 +6,7 @@ use serde::Deserialize;
 use serde_json::Value as Json;
 
 use crate::api::cel::{Expression, Value};
-use crate::api::{Kind, LabelSelector, ObjectKey, Stored, Str};
+use crate::api::{Kind, LabelSelector, ObjectKey, Str, Unstructured};
 use crate::wire::api::StatusReason;
 
 use super::super::{Attributes, Stop};
@@ -75,7 +75,7 @@ struct ParamRef {
 }
 
 impl Binding {
-    pub(super) fn of(own: &Stored) -> Binding {
+    pub(super) fn of(own: &Unstructured) -> Binding {
         let spec = own.at("/spec").unwrap_or(&Json::Null);
         let params = spec.get("paramRef").map(|own| ParamRef::deserialize(own).unwrap_or_default());
         Binding {
@@ -107,7 +107,7 @@ impl Binding {
 }
 
 impl Policy {
-    pub(super) fn of(own: &Stored, bindings: &[Binding]) -> Policy {
+    pub(super) fn of(own: &Unstructured, bindings: &[Binding]) -> Policy {
         let spec = own.at("/spec").unwrap_or(&Json::Null);
         let name = own.metadata.name.clone();
         let kind = |own: &Json| Kind::in_version(&text(own, "apiVersion"), &text(own, "kind"));

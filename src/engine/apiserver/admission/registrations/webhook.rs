@@ -12,7 +12,9 @@ use serde_json::Value as Json;
 
 use crate::api::cel::{Expression, Value};
 use crate::api::service::SERVICE_NAME_LABEL;
-use crate::api::{EndpointSlice, Kind, Object, ObjectKey, Resource as _, Service, Stored, Str};
+use crate::api::{
+    EndpointSlice, Kind, Object, ObjectKey, Resource as _, Service, Str, Unstructured,
+};
 use crate::kernel::{OrderedMap, Span};
 use crate::wire::admission_webhook_messages::{LATENCY, WebhookSaid};
 use crate::wire::node_machine_messages::Target;
@@ -58,7 +60,7 @@ pub(in super::super) enum Answer<'a> {
 
 impl Webhook {
     /// All of a configuration.
-    pub(super) fn all(own: &Stored, said: &OrderedMap<Str, WebhookSaid>) -> Vec<Webhook> {
+    pub(super) fn all(own: &Unstructured, said: &OrderedMap<Str, WebhookSaid>) -> Vec<Webhook> {
         let configuration = &own.metadata.name;
         let read = |hook: &Json| {
             let name = text(hook, "name");

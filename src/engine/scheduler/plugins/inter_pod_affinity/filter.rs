@@ -2,7 +2,7 @@
 
 use crate::api::node_selector::checked_requirement;
 use crate::api::pod_affinity::PodAffinityTerm;
-use crate::api::{LabelSelector, Operator, Pod, Requirement};
+use crate::api::{LabelRequirement, LabelSelector, Operator, Pod};
 use crate::scheduler::affinity_index::Class;
 use crate::scheduler::cluster_events::{ClusterEvent, labels_of};
 use crate::scheduler::cluster_snapshot::Snapshot;
@@ -104,7 +104,7 @@ impl InterPodAffinity {
 
 /// What is wrong with a selector that could not be read; the API server lets none through.
 fn unreadable(selector: &LabelSelector) -> Option<String> {
-    let pairs = selector.match_labels.iter().map(|(key, value)| Requirement {
+    let pairs = selector.match_labels.iter().map(|(key, value)| LabelRequirement {
         key: key.clone(),
         operator: Operator::In,
         values: vec![value.clone()],

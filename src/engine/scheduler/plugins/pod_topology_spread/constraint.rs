@@ -4,7 +4,7 @@ use crate::api::node_selector::RequiredNodeAffinity;
 use crate::api::pod::TopologySpreadConstraint;
 use crate::api::toleration::find_untolerated;
 use crate::api::well_known_constants::LABEL_HOSTNAME;
-use crate::api::{LabelSelector, Operator, Pod, Requirement, Str};
+use crate::api::{LabelRequirement, LabelSelector, Operator, Pod, Str};
 use crate::scheduler::cluster_snapshot::Snapshot;
 use crate::scheduler::node_info::{NodeInfo, PodInfo};
 use crate::scheduler::spread_count_index::GroupId;
@@ -123,7 +123,7 @@ fn merged_selector(constraint: &TopologySpreadConstraint, pod: &Pod) -> Option<L
             Some(known) if known == value => {}
             Some(_) => {
                 let (key, values) = (key.clone(), vec![value.clone()]);
-                let also = Requirement { key, operator: Operator::In, values };
+                let also = LabelRequirement { key, operator: Operator::In, values };
                 selector.match_expressions.push(also);
             }
         }

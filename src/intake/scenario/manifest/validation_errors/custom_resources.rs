@@ -9,7 +9,7 @@ use serde_json::Value as Json;
 
 use super::locate_field_path::Spot;
 use super::{FieldError, Refusal};
-use crate::api::{Kind, Object, Stored, custom_resources};
+use crate::api::{Kind, Object, Unstructured, custom_resources};
 use crate::kernel::OrderedMap;
 use crate::scenario::diagnostic::{Diagnostic, Diagnostics};
 use crate::scenario::did_you_mean::nearest;
@@ -31,7 +31,7 @@ pub(crate) fn check_defined<'a>(
     found: &mut Diagnostics,
 ) {
     let items = || manifests.iter().flat_map(|manifest| &manifest.objects);
-    let mut definitions: OrderedMap<&str, Vec<&Stored>> = OrderedMap::new();
+    let mut definitions: OrderedMap<&str, Vec<&Unstructured>> = OrderedMap::new();
     for object in items().map(|item| &item.object).chain(standing) {
         if let Object::Stored(own) = object
             && own.kind == Kind::CustomResourceDefinition
@@ -39,11 +39,11 @@ pub(crate) fn check_defined<'a>(
             definitions.entry(&own.metadata.name).or_default().push(own);
         }
     }
-    let alone: Vec<&Stored> =
+    let alone: Vec<&Unstructured> =
         definitions.values().filter(|all| all.len() == 1).flatten().copied().collect();
     for item in items().filter(|item| matches!(item.object.kind(), Kind::Custom(_))) {
         let kind = item.object.kind();
-        let defines = |own: &&&Stored| {
+        let defines = |own: &&&Unstructured| {
             own.definition().is_some_and(|own| own.is_of(kind) && own.serves(kind.api_version()))
         };
         if let Some(definition) = alone.iter().find(defines) {
@@ -52,14 +52,14 @@ pub(crate) fn check_defined<'a>(
     }
 }
 
-fn tell(item: &ManifestObject, definition: &Stored, files: &Files, found: &mut Diagnostics) {
+fn tell(item: &ManifestObject, definition: &Unstructured, files: &Files, found: &mut Diagnostics) {
     let Some(file) = files.get(item.place.file) else { return };
     let cx = Cx::new(file, item.place.file);
     let mut object = item.object.clone();
-    if custom_resources::has_status(definition, &object) {
+    if custom_resources::has_status_subresource(definition, &object) {
         object.meta_mut().rest.set("status", None);
     }
-    let unknown = custom_resources::settle(definition, &mut object);
+    let unknown = custom_resources::prune_and_default(definition, &mut object);
     for path in &unknown {
         found.push(unknown_field(path, item, definition, &cx));
     }
@@ -86,7 +86,7 @@ fn refusal(mut error: FieldError, item: &ManifestObject, cx: &Cx<'_>) -> Diagnos
 fn unknown_field(
     path: &str,
     item: &ManifestObject,
-    definition: &Stored,
+    definition: &Unstructured,
     cx: &Cx<'_>,
 ) -> Diagnostic {
     let kind = item.object.kind();
@@ -100,7 +100,7 @@ fn unknown_field(
 }
 
 /// The fields that a definition knows at a place: `spec.rules[0]`.
-fn fields<'d>(definition: &'d Stored, kind: Kind, path: &str) -> Vec<&'d str> {
+fn fields<'d>(definition: &'d Unstructured, kind: Kind, path: &str) -> Vec<&'d str> {
     let version = kind.api_version().rsplit('/').next();
     let versions = definition.at("/spec/versions").and_then(Json::as_array);
     let own = versions.into_iter().flatten().find(|own| own["name"].as_str() == version);

@@ -85,7 +85,7 @@ pub(super) fn judge(mut object: Object, kind: &str, root: &Node, cx: &mut Cx<'_>
     }
     let mut of_others = Vec::new();
     let version = root.get("apiVersion").and_then(Node::text).unwrap_or_default();
-    let mut errors = validation::create_as(&object, version);
+    let mut errors = validation::validate_create_as(&object, version);
     for error in &mut errors {
         error.path = json_to_api_types::as_written(version, &error.path);
     }
