@@ -1,233 +1,246 @@
-//! Plays an experiment with all its seeds, and looks for a small change that turns its verdict.
+//! Runs an experiment with all its seeds, and searches for a small change that makes it pass.
 
 use crate::lab::{Status, each};
 use crate::texts::Lang;
 use crate::texts::ask::{Assuming, Changing, Noting};
 
-use super::outcome::{Measure, Outcome};
-use super::remedy::{Change, merge};
-use super::script::Script;
-use super::study::{Progress, Refusal, Study};
-use super::trial::{PATIENCE, QUIET, Trial};
-use super::{duration, say};
+use super::outcome::{ExperimentOutcome, OutcomeMetric};
+use super::remedy::{RemedyChange, merge_changes};
+use super::script::ScenarioScript;
+use super::study::{AskError, AskProgress, Study};
+use super::trial::{AskTrial, MAX_WAIT, QUIET_PERIOD};
+use super::{format_duration, localize};
 
-/// So many sets of changes are tried for one answer.
-const TRIALS_MAX: usize = 5;
+/// The maximum number of change sets that are tried for one answer.
+const MAX_TRIALS: usize = 5;
 
-/// One thing that is done to the cluster.
+/// An operation on the cluster whose outcome answers a question.
 pub(super) trait Experiment: Sync {
-    /// The question in words.
+    /// The question as a sentence.
     fn title(&self, lang: Lang) -> String;
 
-    /// The words after `prova ask DUMP` that ask for it alone.
-    fn words(&self) -> Vec<String>;
+    /// The arguments after `prova ask DUMP` that run only this experiment.
+    fn args(&self) -> Vec<String>;
 
-    /// Adds what must be there when the run begins.
-    fn set_up(&self, _script: &mut Script) {}
+    /// Adds the setup that the experiment needs at the start of the run.
+    fn set_up(&self, _script: &mut ScenarioScript) {}
 
-    /// Does it to a settled run, and judges it.
-    fn play(&self, study: &Study, trial: Trial) -> Result<Outcome, Refusal>;
+    /// Performs the experiment on a settled run and evaluates the result.
+    fn run(&self, study: &Study, trial: AskTrial) -> Result<ExperimentOutcome, AskError>;
 
-    /// What it takes for granted.
-    fn assumptions(&self, study: &Study) -> Vec<Assumed>;
+    fn assumptions(&self, study: &Study) -> Vec<AnswerAssumption>;
 }
 
 /// An assumption, with the option that changes it.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Assumed {
+pub struct AnswerAssumption {
     pub text: String,
     pub flag: Option<&'static str>,
 }
 
-impl Assumed {
-    pub(super) fn new(text: String, flag: &'static str) -> Assumed {
-        Assumed { text, flag: Some(flag) }
+impl AnswerAssumption {
+    pub(super) fn new(text: String, flag: &'static str) -> AnswerAssumption {
+        AnswerAssumption { text, flag: Some(flag) }
     }
 
-    /// That each answer was played with `least` to `most` seeds.
-    pub fn seeds(least: u64, most: u64, lang: Lang) -> Assumed {
-        let text = match most {
-            1 => say!(lang, Assuming::OneSeed),
-            _ if least == most => say!(lang, Assuming::Seeds, count = most),
-            _ => say!(lang, Assuming::SeedsUpTo, least = least, most = most),
+    /// The assumption that each experiment ran with `min` to `max` seeds.
+    pub fn seeds(min: u64, max: u64, lang: Lang) -> AnswerAssumption {
+        let text = match max {
+            1 => localize!(lang, Assuming::OneSeed),
+            _ if min == max => localize!(lang, Assuming::Seeds, count = max),
+            _ => localize!(lang, Assuming::SeedsUpTo, least = min, most = max),
         };
-        Assumed::new(text, "--seeds")
+        AnswerAssumption::new(text, "--seeds")
     }
 
-    pub fn fixed(text: String) -> Assumed {
-        Assumed { text, flag: None }
+    pub fn fixed(text: String) -> AnswerAssumption {
+        AnswerAssumption { text, flag: None }
     }
 }
 
-/// The result of the search for a change.
+/// The result of the search for a remedy.
 #[derive(Clone, Debug)]
-pub enum Help {
+pub enum RemedyResult {
     /// The answer is not "no".
     NotNeeded,
-    /// Only the worst of many answers get a search.
+    /// With many answers, remedies are searched only for the worst.
     NotTried,
     NoneFound {
         trials: usize,
     },
     Confirmed {
-        /// Each with a word for programs.
+        /// The machine-readable identifier and the description of each change.
         changes: Vec<(&'static str, String)>,
         trials: usize,
-        /// What happens with them.
-        outcome: Box<Outcome>,
-        /// What happens with one node fewer.
-        with_less: Option<String>,
+        /// The outcome with the changes applied.
+        outcome: Box<ExperimentOutcome>,
+        /// A summary of the outcome with one node fewer.
+        with_fewer_nodes: Option<String>,
     },
 }
 
-/// The answer to one question.
 #[derive(Clone, Debug)]
-pub struct Answer {
-    /// The words after `prova ask DUMP`; the first is the question.
-    pub words: Vec<String>,
+pub struct QuestionAnswer {
+    /// The arguments after `prova ask DUMP`. The first is the question's name.
+    pub args: Vec<String>,
     pub title: String,
-    /// That of the worst seed.
-    pub outcome: Outcome,
+    /// The outcome of the worst seed.
+    pub outcome: ExperimentOutcome,
     pub seeds: u64,
     /// The seeds that did not pass.
     pub failing_seeds: Vec<u64>,
-    /// The least and the greatest value of the outcome's measure.
+    /// The minimum and maximum of the outcome's measure across seeds.
     pub range: Option<(u64, u64)>,
-    pub help: Help,
-    pub assumptions: Vec<Assumed>,
-    /// One of many: a line is enough.
+    pub remedy: RemedyResult,
+    pub assumptions: Vec<AnswerAssumption>,
+    /// Whether to print a single line, because this is one of many answers.
     pub is_brief: bool,
 }
 
-impl Answer {
-    /// What chance changes, if anything.
-    pub fn chance(&self, lang: Lang) -> Option<String> {
+impl QuestionAnswer {
+    /// Describes how the outcome varies between seeds, if it does.
+    pub fn describe_seed_variation(&self, lang: Lang) -> Option<String> {
         let (failing, seeds) = (self.failing_seeds.len(), self.seeds);
         let mut parts = Vec::new();
         if failing > 0 && (failing as u64) < seeds {
-            parts.push(say!(lang, Noting::SomeSeeds, count = failing, seeds = seeds));
+            parts.push(localize!(lang, Noting::SomeSeeds, count = failing, seeds = seeds));
         }
-        let range = self.range.filter(|(least, most)| least < most);
-        if let Some(((least, most), (what, _))) = range.zip(self.outcome.measure) {
-            let time = |secs| duration(crate::kernel::Span::secs(secs), lang);
-            let (text, least, most) = match what {
-                Measure::OutageSeconds => (Noting::OutageRange, time(least), time(most)),
-                Measure::DurationSeconds => (Noting::DurationRange, time(least), time(most)),
-                Measure::RequestsLost => (Noting::LostRange, least.to_string(), most.to_string()),
-                Measure::NodesRemoved => (Noting::NodesRange, least.to_string(), most.to_string()),
+        let range = self.range.filter(|(min, max)| min < max);
+        if let Some(((min, max), (measure, _))) = range.zip(self.outcome.measure) {
+            let time = |secs| format_duration(crate::kernel::Span::secs(secs), lang);
+            let (text, min, max) = match measure {
+                OutcomeMetric::OutageSeconds => (Noting::OutageRange, time(min), time(max)),
+                OutcomeMetric::DurationSeconds => (Noting::DurationRange, time(min), time(max)),
+                OutcomeMetric::RequestsLost => {
+                    (Noting::LostRange, min.to_string(), max.to_string())
+                }
+                OutcomeMetric::NodesRemoved => {
+                    (Noting::NodesRange, min.to_string(), max.to_string())
+                }
             };
-            parts.push(say!(lang, text, least = least, most = most, seeds = seeds));
+            parts.push(localize!(lang, text, least = min, most = max, seeds = seeds));
         }
         (!parts.is_empty()).then(|| parts.join(" "))
     }
 }
 
-fn play(
+fn run_experiment(
     study: &Study,
     experiment: &dyn Experiment,
-    changes: &[Change],
+    changes: &[RemedyChange],
     seed: u64,
-) -> Result<Outcome, Refusal> {
+) -> Result<ExperimentOutcome, AskError> {
     let lang = study.lang;
-    let mut script = Script { seed, title: experiment.title(lang), ..study.base.clone() };
+    let mut script = ScenarioScript { seed, title: experiment.title(lang), ..study.base.clone() };
     experiment.set_up(&mut script);
     changes.iter().for_each(|change| change.set_up(&mut script));
-    let texts: Vec<String> = changes.iter().map(|change| change.text(lang)).collect();
+    let texts: Vec<String> = changes.iter().map(|change| change.describe(lang)).collect();
     let mut trial = study.fork(script)?;
     let mut has_acted = false;
-    for (words, note) in
-        changes.iter().zip(&texts).filter_map(|(it, note)| Some((it.step()?, note)))
+    for (step, note) in
+        changes.iter().zip(&texts).filter_map(|(change, note)| Some((change.step()?, note)))
     {
-        trial.act(study, words, note.clone())?;
+        trial.schedule_step(study, step, note.clone())?;
         has_acted = true;
     }
     if has_acted {
-        trial.settle((QUIET, PATIENCE), &mut |_| false);
+        trial.settle((QUIET_PERIOD, MAX_WAIT), &mut |_| false);
         let earlier = trial.survey.clone();
-        trial.get_ready(study, Some(&earlier));
+        trial.prepare(study, Some(&earlier));
     }
-    let mut outcome = experiment.play(study, trial)?;
-    let with = (!texts.is_empty()).then(|| say!(lang, Changing::With, changes = texts.join("; ")));
-    let notes: Vec<String> = with.into_iter().chain([outcome.summary.clone()]).collect();
+    let mut outcome = experiment.run(study, trial)?;
+    let changes_note =
+        (!texts.is_empty()).then(|| localize!(lang, Changing::With, changes = texts.join("; ")));
+    let notes: Vec<String> = changes_note.into_iter().chain([outcome.summary.clone()]).collect();
     outcome.script.notes = notes.join(" ");
-    (study.progress)(Progress::Played);
+    (study.progress)(AskProgress::RunFinished);
     Ok(outcome)
 }
 
-fn worst(outcomes: Vec<Outcome>) -> Option<Outcome> {
-    // Of equals, the first seed.
-    outcomes.into_iter().rev().max_by_key(|own| (own.found_a_bug, own.severity()))
+fn worst_outcome(outcomes: Vec<ExperimentOutcome>) -> Option<ExperimentOutcome> {
+    // On a tie, the first seed wins.
+    outcomes.into_iter().rev().max_by_key(|outcome| (outcome.found_a_bug, outcome.severity()))
 }
 
-/// Plays experiments on all cores, without looking for changes.
-pub(super) fn play_all<E: Experiment>(
+/// Runs experiments in parallel, without searching for remedies.
+pub(super) fn run_experiments<E: Experiment>(
     study: &Study,
-    all: &[E],
+    experiments: &[E],
     seeds: u64,
-) -> Result<Vec<Answer>, Refusal> {
-    let runs: Vec<(&E, u64)> =
-        all.iter().flat_map(|own| (1..=seeds).map(move |seed| (own, seed))).collect();
-    (study.progress)(Progress::Planned(runs.len() as u64));
-    let played = each(runs, |(own, seed)| play(study, own, &[], seed));
-    let mut played = played.into_iter().collect::<Result<Vec<_>, _>>()?.into_iter();
+) -> Result<Vec<QuestionAnswer>, AskError> {
+    let runs: Vec<(&E, u64)> = experiments
+        .iter()
+        .flat_map(|experiment| (1..=seeds).map(move |seed| (experiment, seed)))
+        .collect();
+    (study.progress)(AskProgress::Planned(runs.len() as u64));
+    let results = each(runs, |(experiment, seed)| run_experiment(study, experiment, &[], seed));
+    let mut results = results.into_iter().collect::<Result<Vec<_>, _>>()?.into_iter();
     let answer = |experiment: &E| {
-        let outcomes: Vec<Outcome> = (0..seeds).filter_map(|_| played.next()).collect();
-        let failing = outcomes.iter().filter(|own| own.status != Status::Passed);
-        let failing_seeds = failing.map(|own| own.script.seed).collect();
-        let measures: Vec<(Measure, u64)> = outcomes.iter().filter_map(|own| own.measure).collect();
-        let outcome = worst(outcomes)?;
-        let is_alike = |own: &&(Measure, u64)| outcome.measure.is_some_and(|it| it.0 == own.0);
-        let values = || measures.iter().filter(is_alike).map(|(_, value)| *value);
+        let outcomes: Vec<ExperimentOutcome> = (0..seeds).filter_map(|_| results.next()).collect();
+        let failing = outcomes.iter().filter(|outcome| outcome.status != Status::Passed);
+        let failing_seeds = failing.map(|outcome| outcome.script.seed).collect();
+        let measures: Vec<(OutcomeMetric, u64)> =
+            outcomes.iter().filter_map(|outcome| outcome.measure).collect();
+        let outcome = worst_outcome(outcomes)?;
+        let is_same_measure = |measure: &&(OutcomeMetric, u64)| {
+            outcome.measure.is_some_and(|worst| worst.0 == measure.0)
+        };
+        let values = || measures.iter().filter(is_same_measure).map(|(_, value)| *value);
         let range = values().min().zip(values().max());
         let mut assumptions = experiment.assumptions(study);
         assumptions.extend(study.assumptions());
-        assumptions.push(Assumed::seeds(seeds, seeds, study.lang));
-        assumptions.extend(outcome.assumed.iter().cloned().map(Assumed::fixed));
-        let help = if outcome.status == Status::Failed { Help::NotTried } else { Help::NotNeeded };
-        let (words, title) = (experiment.words(), experiment.title(study.lang));
-        Some(Answer {
-            words,
+        assumptions.push(AnswerAssumption::seeds(seeds, seeds, study.lang));
+        assumptions.extend(outcome.assumptions.iter().cloned().map(AnswerAssumption::fixed));
+        let remedy = if outcome.status == Status::Failed {
+            RemedyResult::NotTried
+        } else {
+            RemedyResult::NotNeeded
+        };
+        let (args, title) = (experiment.args(), experiment.title(study.lang));
+        Some(QuestionAnswer {
+            args,
             title,
             outcome,
             seeds,
             failing_seeds,
             range,
-            help,
+            remedy,
             assumptions,
             is_brief: false,
         })
     };
-    Ok(all.iter().filter_map(answer).collect())
+    Ok(experiments.iter().filter_map(answer).collect())
 }
 
-/// Looks for changes for these answers, on all cores.
-pub(super) fn find_help<E: Experiment>(
+/// Searches for remedies for the failed answers, in parallel.
+pub(super) fn find_remedies<E: Experiment>(
     study: &Study,
-    all: Vec<(&E, &mut Answer)>,
-) -> Result<(), Refusal> {
-    let search = |(experiment, answer): (&E, &mut Answer)| -> Result<(), Refusal> {
+    experiments: Vec<(&E, &mut QuestionAnswer)>,
+) -> Result<(), AskError> {
+    let search = |(experiment, answer): (&E, &mut QuestionAnswer)| -> Result<(), AskError> {
         if answer.outcome.status == Status::Failed {
             let seed = answer.outcome.script.seed;
-            let mut search = Search { study, experiment, seeds: answer.seeds, seed, trials: 0 };
-            answer.help = search.run(answer.outcome.remedies.clone())?;
+            let mut search =
+                RemedySearch { study, experiment, seeds: answer.seeds, seed, trials: 0 };
+            answer.remedy = search.run(answer.outcome.remedies.clone())?;
         }
         Ok(())
     };
-    each(all, search).into_iter().collect()
+    each(experiments, search).into_iter().collect()
 }
 
-/// The whole answers of these experiments.
-pub(super) fn answers<E: Experiment>(
+/// Runs the experiments and searches for remedies.
+pub(super) fn answer_experiments<E: Experiment>(
     study: &Study,
-    all: &[E],
+    experiments: &[E],
     seeds: u64,
-) -> Result<Vec<Answer>, Refusal> {
-    let mut answers = play_all(study, all, seeds)?;
-    find_help(study, all.iter().zip(&mut answers).collect())?;
+) -> Result<Vec<QuestionAnswer>, AskError> {
+    let mut answers = run_experiments(study, experiments, seeds)?;
+    find_remedies(study, experiments.iter().zip(&mut answers).collect())?;
     Ok(answers)
 }
 
-struct Search<'s> {
+struct RemedySearch<'s> {
     study: &'s Study,
     experiment: &'s dyn Experiment,
     seeds: u64,
@@ -236,65 +249,78 @@ struct Search<'s> {
     trials: usize,
 }
 
-impl Search<'_> {
-    /// Each trial adds what the one before still lacked.
-    fn run(&mut self, mut more: Vec<Change>) -> Result<Help, Refusal> {
+impl RemedySearch<'_> {
+    /// Each trial adds the remedies that the previous trial suggested.
+    fn run(&mut self, mut candidates: Vec<RemedyChange>) -> Result<RemedyResult, AskError> {
         let mut changes = Vec::new();
-        while self.trials < TRIALS_MAX {
+        while self.trials < MAX_TRIALS {
             let before = changes.clone();
-            merge(&mut changes, more);
+            merge_changes(&mut changes, candidates);
             if changes == before {
                 break;
             }
-            let outcome = self.attempt(&changes)?;
+            let outcome = self.try_changes(&changes)?;
             if outcome.status == Status::Passed {
-                return self.shrink(changes, outcome);
+                return self.minimize_node_count(changes, outcome);
             }
-            more = outcome.remedies;
+            candidates = outcome.remedies;
         }
-        Ok(Help::NoneFound { trials: self.trials })
+        Ok(RemedyResult::NoneFound { trials: self.trials })
     }
 
     /// The outcome with the seed that failed; if that passes, the worst of all seeds.
-    fn attempt(&mut self, changes: &[Change]) -> Result<Outcome, Refusal> {
+    fn try_changes(&mut self, changes: &[RemedyChange]) -> Result<ExperimentOutcome, AskError> {
         self.trials += 1;
-        let Search { study, experiment, seed, .. } = *self;
-        (study.progress)(Progress::Planned(1));
-        let first = play(study, experiment, changes, seed)?;
+        let RemedySearch { study, experiment, seed, .. } = *self;
+        (study.progress)(AskProgress::Planned(1));
+        let first = run_experiment(study, experiment, changes, seed)?;
         if first.status != Status::Passed {
             return Ok(first);
         }
-        let others: Vec<u64> = (1..=self.seeds).filter(|own| *own != seed).collect();
-        (study.progress)(Progress::Planned(others.len() as u64));
-        let others = each(others, |seed| play(study, experiment, changes, seed));
+        let others: Vec<u64> = (1..=self.seeds).filter(|other| *other != seed).collect();
+        (study.progress)(AskProgress::Planned(others.len() as u64));
+        let others = each(others, |seed| run_experiment(study, experiment, changes, seed));
         let mut others = others.into_iter().collect::<Result<Vec<_>, _>>()?;
-        others.retain(|own| own.status != Status::Passed);
-        Ok(worst(others).unwrap_or(first))
+        others.retain(|outcome| outcome.status != Status::Passed);
+        Ok(worst_outcome(others).unwrap_or(first))
     }
 
     /// Spends the remaining trials on a binary search for the fewest nodes.
-    fn shrink(&mut self, mut changes: Vec<Change>, mut outcome: Outcome) -> Result<Help, Refusal> {
-        let (lang, mut too_few, mut with_less) = (self.study.lang, 0, None);
-        while self.trials < TRIALS_MAX {
+    fn minimize_node_count(
+        &mut self,
+        mut changes: Vec<RemedyChange>,
+        mut outcome: ExperimentOutcome,
+    ) -> Result<RemedyResult, AskError> {
+        let (lang, mut too_few, mut with_fewer_nodes) = (self.study.lang, 0, None);
+        while self.trials < MAX_TRIALS {
             let mut fewer = changes.clone();
-            let counts = fewer.iter_mut().filter_map(|own| {
-                let Change::Nodes { count, .. } = own else { return None };
+            let counts = fewer.iter_mut().filter_map(|change| {
+                let RemedyChange::Nodes { count, .. } = change else { return None };
                 Some(count)
             });
             let Some(count) = counts.take(1).find(|count| **count > too_few + 1) else { break };
             // The estimate is seldom far off.
             *count = if self.trials == 1 { *count - 1 } else { (*count + too_few).div_ceil(2) };
             let count = *count;
-            let tried = self.attempt(&fewer)?;
-            if tried.status == Status::Passed {
-                (changes, outcome) = (fewer, tried);
+            let result = self.try_changes(&fewer)?;
+            if result.status == Status::Passed {
+                (changes, outcome) = (fewer, result);
             } else {
                 too_few = count;
-                with_less =
-                    Some(say!(lang, Changing::WithLess, count = count, summary = tried.summary));
+                with_fewer_nodes = Some(localize!(
+                    lang,
+                    Changing::WithLess,
+                    count = count,
+                    summary = result.summary
+                ));
             }
         }
-        let changes = changes.iter().map(|own| (own.word(), own.text(lang))).collect();
-        Ok(Help::Confirmed { changes, trials: self.trials, outcome: Box::new(outcome), with_less })
+        let changes = changes.iter().map(|change| (change.id(), change.describe(lang))).collect();
+        Ok(RemedyResult::Confirmed {
+            changes,
+            trials: self.trials,
+            outcome: Box::new(outcome),
+            with_fewer_nodes,
+        })
     }
 }

@@ -1,5 +1,5 @@
-//! The free capacity of nodes, by requests. These are estimates that choose what to try; the scheduler of a
-//! run decides.
+//! Estimates the free capacity of nodes from requests. The estimates only select what to try; the simulated
+//! scheduler decides.
 
 use std::sync::Arc;
 
@@ -11,102 +11,112 @@ use crate::kernel::OrderedMap;
 use crate::observe::Model;
 
 use super::survey::{is_ready, nodes};
-use super::trial::Trial;
+use super::trial::AskTrial;
 
 /// Resources by name, in thousandths.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
-pub(super) struct Amounts(OrderedMap<Str, i128>);
+pub(super) struct MilliResources(OrderedMap<Str, i128>);
 
-impl Amounts {
-    /// What a pod takes of a node.
-    pub(super) fn of_pod(spec: &PodSpec) -> Amounts {
+impl MilliResources {
+    /// The pod's resource requests, plus one pod slot.
+    pub(super) fn requested_by(spec: &PodSpec) -> MilliResources {
         let requests = spec.requests().into_iter();
-        let requests = requests.map(|(name, own)| (name, i128::from(own.milli_value())));
-        Amounts(requests.chain([(PODS, 1_000)]).filter(|(_, amount)| *amount > 0).collect())
+        let requests = requests.map(|(name, amount)| (name, i128::from(amount.milli_value())));
+        MilliResources(requests.chain([(PODS, 1_000)]).filter(|(_, amount)| *amount > 0).collect())
     }
 
-    pub(super) fn of_node(node: &Node) -> Amounts {
-        let all = node.status.allocatable.iter();
-        Amounts(all.map(|(name, own)| (name.clone(), own.milli_value().into())).collect())
+    pub(super) fn allocatable(node: &Node) -> MilliResources {
+        let resources = node.status.allocatable.iter();
+        MilliResources(
+            resources.map(|(name, amount)| (name.clone(), amount.milli_value().into())).collect(),
+        )
     }
 
-    /// What is left of a node beside those of its pods that `count`.
-    pub(super) fn left_on(node: &Node, model: &Model, counts: impl Fn(&Pod) -> bool) -> Amounts {
-        let mut left = Amounts::of_node(node);
+    /// The node's allocatable resources minus the requests of the pods that match `include`.
+    pub(super) fn free_on(
+        node: &Node,
+        model: &Model,
+        include: impl Fn(&Pod) -> bool,
+    ) -> MilliResources {
+        let mut free = MilliResources::allocatable(node);
         for pod in
-            model.pods_on(&node.metadata.name).filter(|pod| !pod.is_terminal() && counts(pod))
+            model.pods_on(&node.metadata.name).filter(|pod| !pod.is_terminal() && include(pod))
         {
-            left.add(&Amounts::of_pod(&pod.spec), -1);
+            free.add(&MilliResources::requested_by(&pod.spec), -1);
         }
-        left
+        free
     }
 
-    pub(super) fn add(&mut self, other: &Amounts, times: i128) {
+    pub(super) fn add(&mut self, other: &MilliResources, times: i128) {
         for (name, amount) in &other.0 {
             *self.0.entry(name.clone()).or_default() += amount * times;
         }
     }
 
-    /// How often `other` fits into these.
-    pub(super) fn holds(&self, other: &Amounts) -> usize {
-        let each = other.0.iter().filter(|(_, amount)| **amount > 0);
-        let times = each.map(|(name, amount)| self.0.get(name).map_or(0, |own| own / amount)).min();
-        times.map_or(usize::MAX, |own| usize::try_from(own).unwrap_or(0))
+    /// The number of times that `other` fits into `self`.
+    pub(super) fn fit_count(&self, other: &MilliResources) -> usize {
+        let requests = other.0.iter().filter(|(_, amount)| **amount > 0);
+        let times =
+            requests.map(|(name, amount)| self.0.get(name).map_or(0, |free| free / amount)).min();
+        times.map_or(usize::MAX, |count| usize::try_from(count).unwrap_or(0))
     }
 }
 
-/// Whether Kubernetes sets and removes the taint by the node's state.
+/// Whether Kubernetes manages the taint based on the node's state.
 pub(super) fn is_transient(taint: &Taint) -> bool {
     taint.key.starts_with("node.kubernetes.io/")
 }
 
 pub(super) fn is_daemon(pod: &Pod) -> bool {
-    pod.metadata.controller().is_some_and(|own| matches!(own.kind, Kind::DaemonSet | Kind::Node))
+    pod.metadata
+        .controller()
+        .is_some_and(|owner| matches!(owner.kind, Kind::DaemonSet | Kind::Node))
 }
 
-/// The nodes that take pods.
-pub(super) fn open_nodes(trial: &Trial) -> impl Iterator<Item = &Arc<Node>> {
+pub(super) fn schedulable_nodes(trial: &AskTrial) -> impl Iterator<Item = &Arc<Node>> {
     nodes(trial.model()).filter(|node| {
         is_ready(node)
             && !node.spec.unschedulable
-            && !trial.watch.dead.contains(&node.metadata.name)
+            && !trial.watch.dead_nodes.contains(&node.metadata.name)
     })
 }
 
 /// Whether the pod's selector, node affinity and tolerations allow a node like this.
-pub(super) fn suits(node: &Node, spec: &PodSpec) -> bool {
-    let repels = |own: &&Taint| own.effect != TaintEffect::PreferNoSchedule && !is_transient(own);
+pub(super) fn is_eligible_node(node: &Node, spec: &PodSpec) -> bool {
+    let blocks =
+        |taint: &&Taint| taint.effect != TaintEffect::PreferNoSchedule && !is_transient(taint);
     RequiredNodeAffinity::of(spec).matches(&node.metadata.name, &node.metadata.labels)
         && node
             .spec
             .taints
             .iter()
-            .filter(repels)
-            .all(|own| is_tolerated(own, &spec.tolerations, false))
+            .filter(blocks)
+            .all(|taint| is_tolerated(taint, &spec.tolerations, false))
 }
 
-/// How many more such pods the open nodes have room for.
-pub(super) fn places_for(spec: &PodSpec, trial: &Trial) -> usize {
-    let asked = Amounts::of_pod(spec);
-    let suitable = open_nodes(trial).filter(|node| suits(node, spec));
-    let each = suitable.map(|node| Amounts::left_on(node, trial.model(), |_| true).holds(&asked));
-    each.fold(0, usize::saturating_add)
+/// The number of additional pods with this spec that fit on the schedulable nodes.
+pub(super) fn capacity_for(spec: &PodSpec, trial: &AskTrial) -> usize {
+    let requests = MilliResources::requested_by(spec);
+    let suitable = schedulable_nodes(trial).filter(|node| is_eligible_node(node, spec));
+    let counts = suitable
+        .map(|node| MilliResources::free_on(node, trial.model(), |_| true).fit_count(&requests));
+    counts.fold(0, usize::saturating_add)
 }
 
-/// How many empty nodes of this size the pods fill, the largest first.
-pub(super) fn nodes_for(empty: &Amounts, mut pods: Vec<Amounts>) -> usize {
-    pods.retain(|pod| empty.holds(pod) > 0);
-    pods.sort_by_key(|pod| empty.holds(pod));
-    let mut filled: Vec<Amounts> = Vec::new();
+/// The number of empty nodes that the pods need, packed largest first.
+pub(super) fn nodes_needed(empty: &MilliResources, mut pods: Vec<MilliResources>) -> usize {
+    pods.retain(|pod| empty.fit_count(pod) > 0);
+    pods.sort_by_key(|pod| empty.fit_count(pod));
+    let mut filled: Vec<MilliResources> = Vec::new();
     for pod in &pods {
-        if !filled.iter().any(|left| left.holds(pod) > 0) {
+        if !filled.iter().any(|free| free.fit_count(pod) > 0) {
             filled.push(empty.clone());
         }
         filled
             .iter_mut()
-            .find(|left| left.holds(pod) > 0)
+            .find(|free| free.fit_count(pod) > 0)
             .into_iter()
-            .for_each(|it| it.add(pod, -1));
+            .for_each(|free| free.add(pod, -1));
     }
     filled.len()
 }

@@ -1,21 +1,21 @@
-//! Ready questions about a cluster dump: each is played as a scenario, and answered with its reason.
+//! Predefined questions about a cluster dump. Each is run as a scenario and answered with a reason.
 //!
-//! The dump is loaded and settled once. An experiment steers a clone of that run, writes down what
-//! it does as a scenario, and takes its verdict from `lab`.
+//! The dump is loaded and settled once. An experiment drives a clone of that run, records its steps as a
+//! scenario, and takes its verdict from `lab`.
 //!
-//! Invariant: no status is decided here. What this module observes only explains a verdict.
+//! Invariant: no status is decided here. This module's observations only explain a verdict.
 //!
-//! | file | what lives there |
+//! | file | contents |
 //! |---|---|
 //! | `questions` | one file for each question, and the list of them |
 //! | `study` | the loaded dump, the options, and the settled run of each seed |
-//! | `survey` | the workloads of a cluster, and which of them are judged |
+//! | `survey` | the workloads of a cluster, and which of them are evaluated |
 //! | `script` | the text of a scenario |
-//! | `trial` `watch` | a run that is steered; its ready pods, and whether it has settled |
-//! | `outcome` `shortage` | what one run found; why a workload lacks pods |
+//! | `trial` `watch` | a run that an experiment drives; its ready pods, and whether it has settled |
+//! | `outcome` `shortage` | the result of one run; why a workload lacks pods |
 //! | `remedy` `capacity` | the changes that may help; the free capacity of nodes |
 //! | `manifest_values` | keeps the values of manifests out of messages |
-//! | `answer` | plays an experiment with all seeds, and looks for a change that turns it |
+//! | `answer` | runs an experiment with all seeds, and searches for a change that makes it pass |
 //!
 //! Layer: 7
 //! Imports: kernel, api, cluster, scenario, observe, lab, narration, texts
@@ -38,39 +38,38 @@ mod survey;
 mod trial;
 mod watch;
 
-pub use answer::{Answer, Assumed, Help};
-pub use outcome::{Row, State};
-pub use questions::{QUESTIONS, Question};
-pub use script::{FIRST_BREAK, SIGNATURE, Script};
-pub use study::{Inputs, Options, Progress, Refusal, Study};
+pub use answer::{AnswerAssumption, QuestionAnswer, RemedyResult};
+pub use outcome::{WorkloadImpact, WorkloadResult};
+pub use questions::{QUESTIONS, QuestionSpec};
+pub use script::{FIRST_FAILURE, SIGNATURE, ScenarioScript};
+pub use study::{AskError, AskInputs, AskOptions, AskProgress, Study};
 
 use crate::kernel::Span;
 use crate::narration::number_format::rough;
 use crate::texts::Lang;
 use crate::texts::verdict::Results;
 
-/// A text of the table with its holes filled: `say!(lang, Key, count = 3)`.
+/// Formats a localized message with its placeholders filled in: `localize!(lang, Key, count = 3)`.
 #[macro_export]
-macro_rules! say {
+macro_rules! localize {
     ($lang:expr, $key:expr $(, $hole:ident = $value:expr)* $(,)?) => {{
         let args: &[(&str, String)] = &[$((stringify!($hole), $value.to_string())),*];
         ::prova_texts::Key::fill($key, $lang, args)
     }};
 }
 
-/// So many names stand in one sentence.
-const NAMES_MAX: usize = 4;
+const MAX_LISTED_NAMES: usize = 4;
 
-/// `a, b, c, d and 3 more`.
-pub(crate) fn listed<T: ToString>(names: impl IntoIterator<Item = T>, lang: Lang) -> String {
+/// Formats a list as `a, b, c, d and 3 more`.
+pub(crate) fn format_names<T: ToString>(names: impl IntoIterator<Item = T>, lang: Lang) -> String {
     let mut all: Vec<String> = names.into_iter().map(|name| name.to_string()).collect();
-    let more = all.split_off(all.len().min(NAMES_MAX)).len();
+    let more = all.split_off(all.len().min(MAX_LISTED_NAMES)).len();
     let names = all.join(", ");
-    if more == 0 { names } else { say!(lang, Results::AndMore, names = names, count = more) }
+    if more == 0 { names } else { localize!(lang, Results::AndMore, names = names, count = more) }
 }
 
-/// `12 s`, `6 min 2 s`, `1 h 14 min`.
-pub fn duration(span: Span, lang: Lang) -> String {
+/// Formats a duration as `12 s`, `6 min 2 s` or `1 h 14 min`.
+pub fn format_duration(span: Span, lang: Lang) -> String {
     let secs = span.as_millis().div_ceil(1_000);
     let text = rough(lang, Span::secs(secs));
     match secs % 60 {

@@ -6,30 +6,36 @@ use serde_json::Value;
 
 use crate::api::Object;
 
-/// Fields under which every text may be a password.
-const PRIVATE: [&str; 6] = ["value", "data", "stringData", "binaryData", "args", "command"];
+/// The fields in which any string may be a password.
+const SENSITIVE_FIELDS: [&str; 6] =
+    ["value", "data", "stringData", "binaryData", "args", "command"];
 /// A shorter value would match parts of ordinary words.
-const LENGTH_MIN: usize = 4;
+const MIN_LENGTH: usize = 4;
 
-/// The message, with `…` for each such text of the objects.
-pub(super) fn without_values(message: &str, objects: &[Object]) -> String {
+/// Replaces the sensitive strings of `objects` in `message` with `…`.
+pub(super) fn redact_values(message: &str, objects: &[Object]) -> String {
     let trees: Vec<Value> = objects.iter().map(Object::to_json).collect();
-    let mut open: Vec<(&Value, bool)> = trees.iter().map(|own| (own, false)).collect();
+    let mut stack: Vec<(&Value, bool)> = trees.iter().map(|tree| (tree, false)).collect();
     let mut values = Vec::new();
-    while let Some((value, is_private)) = open.pop() {
+    while let Some((value, is_sensitive)) = stack.pop() {
         let fields = value.as_object().into_iter().flatten();
-        open.extend(fields.map(|(name, own)| (own, is_private || PRIVATE.contains(&&**name))));
-        open.extend(value.as_array().into_iter().flatten().map(|own| (own, is_private)));
-        if let Some(text) = value.as_str().filter(|own| is_private && own.len() >= LENGTH_MIN) {
+        stack.extend(
+            fields
+                .map(|(name, child)| (child, is_sensitive || SENSITIVE_FIELDS.contains(&&**name))),
+        );
+        stack.extend(value.as_array().into_iter().flatten().map(|child| (child, is_sensitive)));
+        if let Some(text) = value.as_str().filter(|text| is_sensitive && text.len() >= MIN_LENGTH) {
             values.push(text.to_owned());
             values.push(value.to_string());
         }
     }
-    values.sort_by_key(|own| Reverse(own.len()));
-    // Values follow `Invalid value:` and its like. A variable may well hold the name that stands before.
-    let hide = |line: &str| {
+    values.sort_by_key(|value| Reverse(value.len()));
+    // Redact only after `Invalid value:` and similar markers: an environment variable may equal an object
+    // name earlier in the line.
+    let redact = |line: &str| {
         let (head, rest) = line.split_at(line.find(" value: ").unwrap_or(line.len()));
-        head.to_owned() + &values.iter().fold(rest.to_owned(), |text, own| text.replace(own, "…"))
+        head.to_owned()
+            + &values.iter().fold(rest.to_owned(), |text, value| text.replace(value, "…"))
     };
-    message.lines().map(hide).collect::<Vec<_>>().join("\n")
+    message.lines().map(redact).collect::<Vec<_>>().join("\n")
 }

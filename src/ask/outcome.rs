@@ -1,4 +1,4 @@
-//! What one run of an experiment found.
+//! The result of one run of an experiment.
 
 use crate::api::{Pod, PodPhase};
 use crate::kernel::{SimTime, Span};
@@ -9,59 +9,57 @@ use crate::scenario::load::predicate;
 use crate::texts::Lang;
 use crate::texts::ask::{Assuming, Finding, Noting};
 
-use super::remedy::Change;
-use super::script::{Script, reference};
-use super::shortage::{self, Shortage};
-use super::survey::{self, Class, Workload};
-use super::trial::{Claim, Subject, Trial};
-use super::{duration, listed, say};
+use super::remedy::RemedyChange;
+use super::script::{ScenarioScript, object_ref};
+use super::shortage::{self, PodShortage};
+use super::survey::{self, SurveyedWorkload, WorkloadClass};
+use super::trial::{AskTrial, CheckSubject, TrialExpectation};
+use super::{format_duration, format_names, localize};
 
-/// How a workload fares. An earlier variant is worse.
+/// The effect of an experiment on a workload, from worst to best.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub enum State {
-    /// It has no ready pod at the end.
+pub enum WorkloadImpact {
+    /// The workload has no ready pod at the end.
     Down,
-    /// It had none for a while.
+    /// The workload temporarily had no ready pod.
     Interrupted,
-    /// It has fewer than it wants at the end.
-    Short,
-    /// The scheduler preempted pods of it.
+    /// The workload has fewer ready pods than desired at the end.
+    Degraded,
+    /// The scheduler preempted some of the workload's pods.
     Preempted,
     Moved,
     Placed,
 }
 
-impl State {
-    /// A word for programs.
-    pub fn word(self) -> &'static str {
+impl WorkloadImpact {
+    /// The identifier in machine-readable output.
+    pub fn as_str(self) -> &'static str {
         match self {
-            State::Down => "down",
-            State::Interrupted => "interrupted",
-            State::Short => "short",
-            State::Preempted => "preempted",
-            State::Moved => "moved",
-            State::Placed => "placed",
+            WorkloadImpact::Down => "down",
+            WorkloadImpact::Interrupted => "interrupted",
+            WorkloadImpact::Degraded => "short",
+            WorkloadImpact::Preempted => "preempted",
+            WorkloadImpact::Moved => "moved",
+            WorkloadImpact::Placed => "placed",
         }
     }
 }
 
-/// One workload of an answer.
 #[derive(Clone, Debug)]
-pub struct Row {
+pub struct WorkloadResult {
     pub object: String,
-    pub state: State,
+    pub state: WorkloadImpact,
     pub text: String,
-    /// Its serving pods at the end, and how many it wants.
+    /// The number of serving pods at the end.
     pub ready: usize,
-    pub wanted: usize,
-    /// How long it had no ready pod, where that is over.
+    pub desired: usize,
+    /// The duration of the outage, if the workload recovered.
     pub down_for: Option<Span>,
 }
 
-/// The first thing that breaks.
 #[derive(Clone, Debug)]
-pub struct Break {
-    /// The time in the scenario, and since the experiment's first step.
+pub struct FirstFailure {
+    /// The simulated time of the failure. `after` is relative to the experiment's first step.
     pub at: SimTime,
     pub after: Span,
     pub object: String,
@@ -69,228 +67,299 @@ pub struct Break {
     pub cause: String,
 }
 
-/// A quantity that chance may change.
+/// A quantity that may vary between seeds.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Measure {
+pub enum OutcomeMetric {
     OutageSeconds,
     DurationSeconds,
     RequestsLost,
     NodesRemoved,
 }
 
-impl Measure {
-    /// A word for programs.
-    pub fn word(self) -> &'static str {
+impl OutcomeMetric {
+    /// The identifier in machine-readable output.
+    pub fn as_str(self) -> &'static str {
         match self {
-            Measure::OutageSeconds => "outage_seconds",
-            Measure::DurationSeconds => "duration_seconds",
-            Measure::RequestsLost => "requests_lost",
-            Measure::NodesRemoved => "nodes_removed",
+            OutcomeMetric::OutageSeconds => "outage_seconds",
+            OutcomeMetric::DurationSeconds => "duration_seconds",
+            OutcomeMetric::RequestsLost => "requests_lost",
+            OutcomeMetric::NodesRemoved => "nodes_removed",
         }
     }
 }
 
 #[derive(Clone, Debug)]
-pub struct Outcome {
-    /// The status of `lab`'s verdict, and whether it found a bug in Prova.
+pub struct ExperimentOutcome {
+    /// The status of the `lab` verdict.
     pub status: Status,
     pub found_a_bug: bool,
-    /// What follows "Yes" or "No".
+    /// The text that follows "Yes" or "No".
     pub summary: String,
-    pub first: Option<Break>,
-    pub rows: Vec<Row>,
+    pub first_failure: Option<FirstFailure>,
+    pub rows: Vec<WorkloadResult>,
     pub notes: Vec<String>,
-    /// The verdict's reasons besides the expectations: what is not simulated.
+    /// The verdict's reasons other than expectations, such as features that are not simulated.
     pub caveats: Vec<String>,
-    pub measure: Option<(Measure, u64)>,
-    pub script: Script,
-    pub(super) assumed: Vec<String>,
-    /// What might turn it.
-    pub(super) remedies: Vec<Change>,
-    /// The subjects of the expectations that were broken.
-    broken: Vec<Subject>,
+    pub measure: Option<(OutcomeMetric, u64)>,
+    pub script: ScenarioScript,
+    pub(super) assumptions: Vec<String>,
+    /// Changes that might make the experiment pass.
+    pub(super) remedies: Vec<RemedyChange>,
+    /// The subjects of the violated expectations.
+    violated: Vec<CheckSubject>,
 }
 
-impl Outcome {
-    /// Ends a trial with its verdict.
-    pub(super) fn of(trial: &Trial, lang: Lang) -> Outcome {
+impl ExperimentOutcome {
+    /// Builds the outcome from a finished trial's verdict.
+    pub(super) fn from_trial(trial: &AskTrial, lang: Lang) -> ExperimentOutcome {
         let report: Report = trial.run.report();
         let verdict = &report.verdict;
         let caveats = words::findings(&trial.run, &report, lang, false);
-        let all = trial.subjects.iter().zip(&report.outcomes);
-        Outcome {
+        let results = trial.subjects.iter().zip(&report.outcomes);
+        ExperimentOutcome {
             status: verdict.status,
             found_a_bug: verdict.found_a_bug(),
             summary: String::new(),
-            first: None,
+            first_failure: None,
             rows: Vec::new(),
             notes: Vec::new(),
             caveats: caveats.into_iter().map(|(_, text)| text).collect(),
             measure: None,
-            script: Script { until: Some(trial.now()), ..trial.script.clone() },
-            assumed: verdict.assumptions.iter().map(|own| assumption(own, lang)).collect(),
+            script: ScenarioScript { until: Some(trial.now()), ..trial.script.clone() },
+            assumptions: verdict
+                .assumptions
+                .iter()
+                .map(|assumption| describe_assumption(assumption, lang))
+                .collect(),
             remedies: Vec::new(),
-            broken: all.filter(|(_, own)| own.is_broken()).map(|(it, _)| it.clone()).collect(),
+            violated: results
+                .filter(|(_, outcome)| outcome.is_broken())
+                .map(|(subject, _)| subject.clone())
+                .collect(),
         }
     }
 
-    pub(super) fn is_broken(&self, subject: &Subject) -> bool {
-        self.broken.contains(subject)
+    pub(super) fn is_violated(&self, subject: &CheckSubject) -> bool {
+        self.violated.contains(subject)
     }
 
-    pub(super) fn fails(&self, workload: &Workload) -> bool {
-        self.is_broken(&Subject::Workload(workload.owner.clone()))
+    pub(super) fn has_failed_workload(&self, workload: &SurveyedWorkload) -> bool {
+        self.is_violated(&CheckSubject::Workload(workload.owner.clone()))
     }
 
-    /// Takes note of something that broke; the earliest stays.
-    pub(super) fn breaks(
+    /// Records a failure, keeping only the earliest.
+    pub(super) fn record_failure(
         &mut self,
-        trial: &Trial,
+        trial: &AskTrial,
         (at, object): (SimTime, String),
         text: String,
         cause: String,
     ) {
-        let at = at.clamp(trial.begins, trial.now());
-        if self.first.as_ref().is_none_or(|known| at < known.at) {
-            self.script.first_break = Some(at);
-            self.first = Some(Break { at, after: trial.since_begin(at), object, text, cause });
+        let at = at.clamp(trial.start, trial.now());
+        if self.first_failure.as_ref().is_none_or(|first| at < first.at) {
+            self.script.first_failure = Some(at);
+            self.first_failure =
+                Some(FirstFailure { at, after: trial.elapsed_at(at), object, text, cause });
         }
     }
 
-    /// Takes note that a workload ends with too few pods, and gives the reason.
-    pub(super) fn lacks_pods(&mut self, trial: &Trial, own: &Workload, lang: Lang) -> Shortage {
-        let shortage = shortage::of(trial, own, lang).unwrap_or_default();
-        let lost = trial.watch.record(&own.owner).and_then(|it| it.first_loss);
-        let at = shortage.since.or(lost).unwrap_or(trial.begins);
-        let (ready, wanted) = (trial.watch.serving(&own.owner), wanted(trial, own));
-        let text = say!(lang, Finding::EndsWith, ready = ready, wanted = wanted);
-        self.breaks(trial, (at, own.name()), text, shortage.text.clone());
+    /// Records that a workload ends with too few pods, and returns the reason.
+    pub(super) fn record_shortage(
+        &mut self,
+        trial: &AskTrial,
+        workload: &SurveyedWorkload,
+        lang: Lang,
+    ) -> PodShortage {
+        let shortage = shortage::diagnose(trial, workload, lang).unwrap_or_default();
+        let lost = trial.watch.record(&workload.owner).and_then(|record| record.first_loss);
+        let at = shortage.since.or(lost).unwrap_or(trial.start);
+        let (ready, desired) =
+            (trial.watch.serving_count(&workload.owner), desired_replicas(trial, workload));
+        let text = localize!(lang, Finding::EndsWith, ready = ready, wanted = desired);
+        self.record_failure(trial, (at, workload.name()), text, shortage.text.clone());
         shortage
     }
 
-    /// Adds a row for each judged workload that the experiment has harmed. `until_back` is the sentence
-    /// for one that waits for lost nodes.
-    pub(super) fn add_harmed(&mut self, trial: &Trial, until_back: Option<Finding>, lang: Lang) {
-        self.rows
-            .extend(trial.survey.judged().filter_map(|own| harm(trial, own, until_back, lang)));
+    /// Adds a row for each evaluated workload that the experiment affected. `until_back` is the message for a
+    /// workload that waits for lost nodes.
+    pub(super) fn add_affected_workloads(
+        &mut self,
+        trial: &AskTrial,
+        until_back: Option<Finding>,
+        lang: Lang,
+    ) {
+        self.rows.extend(
+            trial
+                .survey
+                .evaluated()
+                .filter_map(|workload| assess_impact(trial, workload, until_back, lang)),
+        );
         self.rows.sort_by_key(|row| (row.state, std::cmp::Reverse(row.down_for)));
     }
 
-    /// Notes the Jobs that had pods on these nodes.
-    pub(super) fn note_jobs(&mut self, trial: &Trial, is_hit: &dyn Fn(&str) -> bool, lang: Lang) {
-        let all = trial.survey.workloads.values().filter(|own| own.class == Class::Batch);
-        let hit = all.filter(|own| own.pods.iter().any(|pod| is_hit(&pod.spec.node_name)));
-        let names: Vec<String> = hit.map(Workload::name).collect();
+    /// Adds a note about the Jobs that had pods on the affected nodes.
+    pub(super) fn note_affected_jobs(
+        &mut self,
+        trial: &AskTrial,
+        is_affected: &dyn Fn(&str) -> bool,
+        lang: Lang,
+    ) {
+        let jobs = trial
+            .survey
+            .workloads
+            .values()
+            .filter(|workload| workload.class == WorkloadClass::Batch);
+        let affected = jobs
+            .filter(|workload| workload.pods.iter().any(|pod| is_affected(&pod.spec.node_name)));
+        let names: Vec<String> = affected.map(SurveyedWorkload::name).collect();
         if !names.is_empty() {
-            self.notes.push(say!(lang, Noting::JobsHit, names = listed(names, lang)));
+            self.notes.push(localize!(lang, Noting::JobsHit, names = format_names(names, lang)));
         }
     }
 
-    /// The objects of the rows in these states.
-    pub(super) fn objects(&self, states: &[State]) -> Vec<&str> {
+    pub(super) fn objects_in_states(&self, states: &[WorkloadImpact]) -> Vec<&str> {
         let rows = self.rows.iter().filter(|row| states.contains(&row.state));
         rows.map(|row| row.object.as_str()).collect()
     }
 
-    /// Greater is worse.
+    /// A sort key: a greater value is a worse outcome.
     pub(super) fn severity(&self) -> (Status, [usize; 4], i128) {
-        let count = |state| self.objects(&[state]).len();
-        let halts = usize::from(self.is_broken(&Subject::ControlPlane));
-        let measure = self.measure.map_or(0, |(what, value)| {
-            i128::from(value) * if what == Measure::NodesRemoved { -1 } else { 1 }
+        let count = |state| self.objects_in_states(&[state]).len();
+        let halts = usize::from(self.is_violated(&CheckSubject::ControlPlane));
+        let measure = self.measure.map_or(0, |(metric, value)| {
+            i128::from(value) * if metric == OutcomeMetric::NodesRemoved { -1 } else { 1 }
         });
         (
             self.status,
-            [count(State::Down), halts, count(State::Interrupted), count(State::Short)],
+            [
+                count(WorkloadImpact::Down),
+                halts,
+                count(WorkloadImpact::Interrupted),
+                count(WorkloadImpact::Degraded),
+            ],
             measure,
         )
     }
 }
 
-/// The images differ from run to run, and a report names each assumption once.
-fn assumption(own: &Assumption, lang: Lang) -> String {
-    if matches!(own, Assumption::ImagesCanBePulled { .. }) {
-        return say!(lang, Assuming::Images);
+/// Omits image names: they differ between runs, and a report lists each assumption once.
+fn describe_assumption(assumption: &Assumption, lang: Lang) -> String {
+    if matches!(assumption, Assumption::ImagesCanBePulled { .. }) {
+        return localize!(lang, Assuming::Images);
     }
-    words::assumption(own, lang)
+    words::assumption(assumption, lang)
 }
 
-fn wanted(trial: &Trial, own: &Workload) -> usize {
-    survey::wanted(&own.owner, trial.model()).unwrap_or(own.wanted)
+fn desired_replicas(trial: &AskTrial, workload: &SurveyedWorkload) -> usize {
+    survey::desired_replicas(&workload.owner, trial.model()).unwrap_or(workload.desired)
 }
 
-/// A row with the present numbers of a workload.
-pub(super) fn row(trial: &Trial, own: &Workload, state: State, text: String) -> Row {
-    let (ready, wanted) = (trial.watch.serving(&own.owner), wanted(trial, own));
-    Row { object: own.name(), state, text, ready, wanted, down_for: None }
+/// Builds a row with the workload's current pod counts.
+pub(super) fn workload_row(
+    trial: &AskTrial,
+    workload: &SurveyedWorkload,
+    state: WorkloadImpact,
+    text: String,
+) -> WorkloadResult {
+    let (ready, desired) =
+        (trial.watch.serving_count(&workload.owner), desired_replicas(trial, workload));
+    WorkloadResult { object: workload.name(), state, text, ready, desired, down_for: None }
 }
 
-/// The pods of a node agent come and go with their nodes, so it lacks pods only where they are preempted.
-pub(super) fn must_recover(trial: &Trial, own: &Workload) -> bool {
-    !own.is_bound_to_nodes() || trial.watch.was_preempted(&own.owner)
+/// A node agent's pods are tied to their nodes, so it must recover only if its pods were preempted.
+pub(super) fn must_recover(trial: &AskTrial, workload: &SurveyedWorkload) -> bool {
+    !workload.is_bound_to_nodes() || trial.watch.was_preempted(&workload.owner)
 }
 
-fn harm(trial: &Trial, own: &Workload, until_back: Option<Finding>, lang: Lang) -> Option<Row> {
-    let record = trial.watch.record(&own.owner).cloned().unwrap_or_default();
-    let (ready, needs) = (record.serving.len(), own.needs(trial.model()));
-    let is_short = ready < needs && must_recover(trial, own);
-    let shortage = (is_short || ready == 0).then(|| shortage::of(trial, own, lang)).flatten();
+fn assess_impact(
+    trial: &AskTrial,
+    workload: &SurveyedWorkload,
+    until_back: Option<Finding>,
+    lang: Lang,
+) -> Option<WorkloadResult> {
+    let record = trial.watch.record(&workload.owner).cloned().unwrap_or_default();
+    let (ready, required) = (record.serving.len(), workload.required_pods(trial.model()));
+    let is_short = ready < required && must_recover(trial, workload);
+    let shortage =
+        (is_short || ready == 0).then(|| shortage::diagnose(trial, workload, lang)).flatten();
     let with_reason = |text: String| match &shortage {
-        Some(why) => format!("{text}: {}", why.text),
+        Some(shortage) => format!("{text}: {}", shortage.text),
         None => text,
     };
-    let count = say!(lang, Finding::ServesWith, ready = ready, wanted = wanted(trial, own));
+    let count = localize!(
+        lang,
+        Finding::ServesWith,
+        ready = ready,
+        wanted = desired_replicas(trial, workload)
+    );
     if ready == 0 {
-        let since = record.down_since.unwrap_or(trial.begins);
-        let may_pass = shortage.as_ref().is_none_or(|why| why.may_pass);
-        let text = if may_pass && (until_back.is_none() || halt(&trial.run).is_none()) {
-            say!(lang, Finding::StillDown, time = duration(trial.now().since(since), lang))
+        let since = record.down_since.unwrap_or(trial.start);
+        let is_transient = shortage.as_ref().is_none_or(|shortage| shortage.is_transient);
+        let text = if is_transient && (until_back.is_none() || halt(&trial.run).is_none()) {
+            localize!(
+                lang,
+                Finding::StillDown,
+                time = format_duration(trial.now().since(since), lang)
+            )
         } else {
-            let until_back = until_back.filter(|_| own.class != Class::Bare);
-            say!(lang, until_back.unwrap_or(Finding::StaysDown))
+            let until_back = until_back.filter(|_| workload.class != WorkloadClass::Bare);
+            localize!(lang, until_back.unwrap_or(Finding::StaysDown))
         };
-        Some(row(trial, own, State::Down, with_reason(text)))
+        Some(workload_row(trial, workload, WorkloadImpact::Down, with_reason(text)))
     } else if record.first_down.is_some() {
-        let mut text = say!(lang, Finding::DownFor, time = duration(record.down_for, lang));
+        let mut text =
+            localize!(lang, Finding::DownFor, time = format_duration(record.down_for, lang));
         if is_short {
             text = format!("{text}; {}", with_reason(count));
         }
-        Some(Row { down_for: Some(record.down_for), ..row(trial, own, State::Interrupted, text) })
+        Some(WorkloadResult {
+            down_for: Some(record.down_for),
+            ..workload_row(trial, workload, WorkloadImpact::Interrupted, text)
+        })
     } else {
-        is_short.then(|| row(trial, own, State::Short, with_reason(count)))
+        is_short
+            .then(|| workload_row(trial, workload, WorkloadImpact::Degraded, with_reason(count)))
     }
 }
 
-/// A predicate about a workload, and that none of its pods is Pending where some find no node: a
-/// node autoscaler could change that, and nothing else.
-pub(super) fn with_pending(trial: &Trial, own: &Workload, that: String) -> String {
-    let pods = shortage::pods_of(own, trial.model());
-    let is_new = |pod: &Pod| !trial.watch.hopeless.contains(&pod.metadata.uid);
-    let is_harmed = pods.iter().any(|pod| is_new(pod) && shortage::unschedulable(pod).is_some());
-    let is_met = |it: Predicate| holds(&it, trial.seen()).0;
-    if !is_harmed || predicate(&that, Lang::En).is_ok_and(is_met) {
-        return that;
+/// If the workload has unschedulable pods, extends `condition` to require no new Pending pods. Only a node
+/// autoscaler could change that result.
+pub(super) fn with_pending_pods_check(
+    trial: &AskTrial,
+    workload: &SurveyedWorkload,
+    condition: String,
+) -> String {
+    let pods = shortage::active_pods(workload, trial.model());
+    let is_new = |pod: &Pod| !trial.watch.initially_unready.contains(&pod.metadata.uid);
+    let is_affected =
+        pods.iter().any(|pod| is_new(pod) && shortage::unschedulable_message(pod).is_some());
+    let is_met = |parsed: Predicate| holds(&parsed, trial.observation()).0;
+    if !is_affected || predicate(&condition, Lang::En).is_ok_and(is_met) {
+        return condition;
     }
-    let before = own.pods.iter().filter(|pod| pod.status.phase == PodPhase::Pending).count();
-    let of = reference(own.owner.0, &own.owner.1);
-    format!("all([{that}, pods(of: {of}, phase: Pending, at_most: {before})])")
+    let before = workload.pods.iter().filter(|pod| pod.status.phase == PodPhase::Pending).count();
+    let owner = object_ref(workload.owner.0, &workload.owner.1);
+    format!("all([{condition}, pods(of: {owner}, phase: Pending, at_most: {before})])")
 }
 
-/// The expectations that the judged workloads end as well as they began, but for those that `differ`.
-pub(super) fn all_recover(
-    trial: &Trial,
-    differ: &dyn Fn(&Workload) -> bool,
+/// Builds the expectations that each evaluated workload, unless excluded, ends as healthy as it started.
+pub(super) fn recovery_expectations(
+    trial: &AskTrial,
+    is_excluded: &dyn Fn(&SurveyedWorkload) -> bool,
     lang: Lang,
-) -> Vec<Claim> {
-    let claim = |own: &Workload| {
-        let that = with_pending(trial, own, own.is_as_before());
-        let note = say!(lang, Noting::Recovers, object = own.name());
-        (Subject::Workload(own.owner.clone()), trial.expects("settles", &that, &note))
+) -> Vec<TrialExpectation> {
+    let expectation = |workload: &SurveyedWorkload| {
+        let condition = with_pending_pods_check(trial, workload, workload.recovered_predicate());
+        let note = localize!(lang, Noting::Recovers, object = workload.name());
+        (
+            CheckSubject::Workload(workload.owner.clone()),
+            trial.expectation("settles", &condition, &note),
+        )
     };
     trial
         .survey
-        .judged()
-        .filter(|own| must_recover(trial, own) && !differ(own))
-        .map(claim)
+        .evaluated()
+        .filter(|workload| must_recover(trial, workload) && !is_excluded(workload))
+        .map(expectation)
         .collect()
 }

@@ -1,4 +1,4 @@
-//! The fixed list of changes that may turn an answer.
+//! The fixed list of changes that may make a failed experiment pass.
 
 use std::sync::Arc;
 
@@ -11,42 +11,45 @@ use crate::observe::Model;
 use crate::texts::Lang;
 use crate::texts::ask::Changing;
 
-use super::capacity::{self, Amounts};
-use super::script::{Script, node_group, patch, reference};
-use super::shortage::{Shortage, UNBOUND_CLAIM, hard_spread_rules};
-use super::survey::{self, Owner, Workload, is_control_plane, natural, zone_of};
-use super::trial::Trial;
-use super::{listed, say};
+use super::capacity::{self, MilliResources};
+use super::script::{ScenarioScript, node_group, object_ref, patch_step};
+use super::shortage::{PodShortage, UNBOUND_CLAIM, hard_spread_constraints};
+use super::survey::{
+    self, SurveyedWorkload, WorkloadId, is_control_plane, natural_sort_key, zone_of,
+};
+use super::trial::AskTrial;
+use super::{format_names, localize};
 
 /// How long a proposed preStop hook sleeps, in seconds.
 const PRE_STOP_SECONDS: u32 = 5;
 
-/// A node of the dump that new nodes resemble, and their zone.
-type Like = (Arc<Node>, Option<Str>);
+/// A node in the dump to use as a template for new nodes, and their zone.
+type NodeBlueprint = (Arc<Node>, Option<Str>);
 
 #[derive(Clone, Debug, PartialEq)]
-pub(super) enum Change {
-    /// So many more nodes, like these in turn; each with its zone.
+pub(super) enum RemedyChange {
+    /// Adds `count` nodes, using the templates round-robin.
     Nodes {
-        likes: Vec<Like>,
+        templates: Vec<NodeBlueprint>,
         count: usize,
     },
-    /// So many replicas; an autoscaler, given with its maximum, gets that as its minimum.
+    /// Scales to `count` replicas. If there is an autoscaler (given with its maximum), sets its minimum
+    /// instead.
     Replicas {
-        of: Owner,
-        scaler: Option<(ObjectKey, usize)>,
+        owner: WorkloadId,
+        hpa: Option<(ObjectKey, usize)>,
         count: usize,
     },
     MaxReplicas {
-        scaler: ObjectKey,
+        hpa: ObjectKey,
         count: usize,
     },
     Budget {
         key: ObjectKey,
         max_unavailable: i32,
     },
-    /// The budget lets pods go that are not ready.
-    Unhealthy {
+    /// Lets the budget allow the eviction of pods that are not ready.
+    EvictUnhealthy {
         key: ObjectKey,
     },
     Quota {
@@ -54,182 +57,209 @@ pub(super) enum Change {
         resource: String,
         hard: Quantity,
     },
-    /// The spread constraints at these places become `ScheduleAnyway`.
+    /// Changes the spread constraints at these indices to `ScheduleAnyway`.
     Spread {
-        of: Owner,
+        owner: WorkloadId,
         rules: Vec<usize>,
     },
     PreStop {
-        of: Owner,
+        owner: WorkloadId,
         containers: Vec<Str>,
     },
 }
 
-impl Change {
-    /// A word for programs.
-    pub(super) fn word(&self) -> &'static str {
+impl RemedyChange {
+    /// The identifier in machine-readable output.
+    pub(super) fn id(&self) -> &'static str {
         match self {
-            Change::Nodes { .. } => "nodes",
-            Change::Replicas { .. } => "replicas",
-            Change::MaxReplicas { .. } => "max-replicas",
-            Change::Budget { .. } | Change::Unhealthy { .. } => "budget",
-            Change::Quota { .. } => "quota",
-            Change::Spread { .. } => "spread",
-            Change::PreStop { .. } => "pre-stop",
+            RemedyChange::Nodes { .. } => "nodes",
+            RemedyChange::Replicas { .. } => "replicas",
+            RemedyChange::MaxReplicas { .. } => "max-replicas",
+            RemedyChange::Budget { .. } | RemedyChange::EvictUnhealthy { .. } => "budget",
+            RemedyChange::Quota { .. } => "quota",
+            RemedyChange::Spread { .. } => "spread",
+            RemedyChange::PreStop { .. } => "pre-stop",
         }
     }
 
-    /// What it changes; a later change of the same replaces it.
+    /// Identifies what is changed. A later change with the same target replaces this one.
     fn target(&self) -> (&'static str, String) {
         let name = match self {
-            Change::Nodes { likes, .. } => likes
+            RemedyChange::Nodes { templates, .. } => templates
                 .iter()
                 .map(|(node, _)| node.metadata.name.as_str())
                 .min()
                 .unwrap_or_default()
                 .to_owned(),
-            Change::Replicas { of, .. }
-            | Change::Spread { of, .. }
-            | Change::PreStop { of, .. } => survey::name(of),
-            Change::MaxReplicas { scaler: key, .. } | Change::Budget { key, .. } => key.to_string(),
-            Change::Unhealthy { key } => format!("{key} unhealthy"),
-            Change::Quota { key, resource, .. } => format!("{key} {resource}"),
+            RemedyChange::Replicas { owner, .. }
+            | RemedyChange::Spread { owner, .. }
+            | RemedyChange::PreStop { owner, .. } => survey::workload_name(owner),
+            RemedyChange::MaxReplicas { hpa: key, .. } | RemedyChange::Budget { key, .. } => {
+                key.to_string()
+            }
+            RemedyChange::EvictUnhealthy { key } => format!("{key} unhealthy"),
+            RemedyChange::Quota { key, resource, .. } => format!("{key} {resource}"),
         };
-        (self.word(), name)
+        (self.id(), name)
     }
 
-    pub(super) fn text(&self, lang: Lang) -> String {
+    pub(super) fn describe(&self, lang: Lang) -> String {
         match self {
-            Change::Nodes { likes, count } => {
-                let like = |(node, zone): &Like| match zone {
+            RemedyChange::Nodes { templates, count } => {
+                let describe = |(node, zone): &NodeBlueprint| match zone {
                     Some(zone) if Some(zone) != zone_of(node) => {
-                        say!(lang, Changing::LikeInZone, node = node.metadata.name, zone = zone)
+                        localize!(
+                            lang,
+                            Changing::LikeInZone,
+                            node = node.metadata.name,
+                            zone = zone
+                        )
                     }
                     Some(_) | None => node.metadata.name.to_string(),
                 };
-                let likes = listed(likes.iter().take(*count).map(like), lang);
-                say!(lang, Changing::Nodes, count = count, likes = likes)
+                let templates = format_names(templates.iter().take(*count).map(describe), lang);
+                localize!(lang, Changing::Nodes, count = count, likes = templates)
             }
-            Change::Replicas { of, scaler: None, count } => {
-                say!(lang, Changing::Replicas, object = survey::name(of), count = count)
+            RemedyChange::Replicas { owner, hpa: None, count } => {
+                localize!(
+                    lang,
+                    Changing::Replicas,
+                    object = survey::workload_name(owner),
+                    count = count
+                )
             }
-            Change::Replicas { scaler: Some((key, _)), count, .. } => {
-                say!(lang, Changing::MinReplicas, scaler = key, count = count)
+            RemedyChange::Replicas { hpa: Some((key, _)), count, .. } => {
+                localize!(lang, Changing::MinReplicas, scaler = key, count = count)
             }
-            Change::MaxReplicas { scaler, count } => {
-                say!(lang, Changing::MaxReplicas, scaler = scaler, count = count)
+            RemedyChange::MaxReplicas { hpa, count } => {
+                localize!(lang, Changing::MaxReplicas, scaler = hpa, count = count)
             }
-            Change::Budget { key, max_unavailable } => {
-                say!(lang, Changing::Budget, budget = key, count = max_unavailable)
+            RemedyChange::Budget { key, max_unavailable } => {
+                localize!(lang, Changing::Budget, budget = key, count = max_unavailable)
             }
-            Change::Unhealthy { key } => say!(lang, Changing::Unhealthy, budget = key),
-            Change::Quota { key, resource, hard } => {
-                say!(lang, Changing::Quota, quota = key, resource = resource, amount = hard)
+            RemedyChange::EvictUnhealthy { key } => {
+                localize!(lang, Changing::Unhealthy, budget = key)
             }
-            Change::Spread { of, .. } => say!(lang, Changing::Spread, object = survey::name(of)),
-            Change::PreStop { of, .. } => {
-                say!(lang, Changing::PreStop, object = survey::name(of), seconds = PRE_STOP_SECONDS)
+            RemedyChange::Quota { key, resource, hard } => {
+                localize!(lang, Changing::Quota, quota = key, resource = resource, amount = hard)
+            }
+            RemedyChange::Spread { owner, .. } => {
+                localize!(lang, Changing::Spread, object = survey::workload_name(owner))
+            }
+            RemedyChange::PreStop { owner, .. } => {
+                localize!(
+                    lang,
+                    Changing::PreStop,
+                    object = survey::workload_name(owner),
+                    seconds = PRE_STOP_SECONDS
+                )
             }
         }
     }
 
-    /// Adds its nodes to a scenario.
-    pub(super) fn set_up(&self, script: &mut Script) {
-        let Change::Nodes { likes, count } = self else { return };
-        for (place, (like, zone)) in likes.iter().enumerate().take(*count) {
+    /// Adds the change's new nodes, if any, to a scenario.
+    pub(super) fn set_up(&self, script: &mut ScenarioScript) {
+        let RemedyChange::Nodes { templates, count } = self else { return };
+        for (index, (template, zone)) in templates.iter().enumerate().take(*count) {
             let name = format!("added{}-n", script.setup.nodes.len() + 1);
-            let size = format!("count: {}", (count - place).div_ceil(likes.len()));
-            script.setup.nodes.push(node_group(&name, like, zone.as_ref(), &size));
+            let size = format!("count: {}", (count - index).div_ceil(templates.len()));
+            script.setup.nodes.push(node_group(&name, template, zone.as_ref(), &size));
         }
     }
 
-    /// The step that makes it, unless it is part of the setup.
+    /// The scenario step that applies the change, unless it is part of the setup.
     pub(super) fn step(&self) -> Option<String> {
-        let merge = |kind, key, spec: Value| patch(kind, key, "merge", &json!({ "spec": spec }));
+        let merge =
+            |kind, key, spec: Value| patch_step(kind, key, "merge", &json!({ "spec": spec }));
         Some(match self {
-            Change::Nodes { .. } => return None,
-            Change::Replicas { of, scaler: None, count } => {
-                format!("scale({}, {count})", reference(of.0, &of.1))
+            RemedyChange::Nodes { .. } => return None,
+            RemedyChange::Replicas { owner, hpa: None, count } => {
+                format!("scale({}, {count})", object_ref(owner.0, &owner.1))
             }
-            Change::Replicas { scaler: Some((key, most)), count, .. } => {
-                let spec = json!({"minReplicas": count, "maxReplicas": most.max(count)});
+            RemedyChange::Replicas { hpa: Some((key, max)), count, .. } => {
+                let spec = json!({"minReplicas": count, "maxReplicas": max.max(count)});
                 merge(Kind::HorizontalPodAutoscaler, key, spec)
             }
-            Change::MaxReplicas { scaler, count } => {
-                merge(Kind::HorizontalPodAutoscaler, scaler, json!({ "maxReplicas": count }))
+            RemedyChange::MaxReplicas { hpa, count } => {
+                merge(Kind::HorizontalPodAutoscaler, hpa, json!({ "maxReplicas": count }))
             }
-            Change::Budget { key, max_unavailable } => {
+            RemedyChange::Budget { key, max_unavailable } => {
                 let spec = json!({"minAvailable": null, "maxUnavailable": max_unavailable});
                 merge(Kind::PodDisruptionBudget, key, spec)
             }
-            Change::Unhealthy { key } => {
+            RemedyChange::EvictUnhealthy { key } => {
                 let spec = json!({"unhealthyPodEvictionPolicy": "AlwaysAllow"});
                 merge(Kind::PodDisruptionBudget, key, spec)
             }
-            Change::Quota { key, resource, hard } => {
+            RemedyChange::Quota { key, resource, hard } => {
                 merge(Kind::ResourceQuota, key, json!({"hard": { resource.as_str(): hard }}))
             }
-            Change::Spread { of, rules } => {
-                let loosen = |place: &usize| {
+            RemedyChange::Spread { owner, rules } => {
+                let loosen = |index: &usize| {
                     let path = format!(
-                        "/spec/template/spec/topologySpreadConstraints/{place}/whenUnsatisfiable"
+                        "/spec/template/spec/topologySpreadConstraints/{index}/whenUnsatisfiable"
                     );
                     json!({"op": "add", "path": path, "value": "ScheduleAnyway"})
                 };
-                patch(of.0, &of.1, "json", &rules.iter().map(loosen).collect::<Value>())
+                patch_step(owner.0, &owner.1, "json", &rules.iter().map(loosen).collect::<Value>())
             }
-            Change::PreStop { of, containers } => {
+            RemedyChange::PreStop { owner, containers } => {
                 let hook = json!({"preStop": {"sleep": {"seconds": PRE_STOP_SECONDS}}});
                 let with_hook = |name: &Str| json!({"name": name.as_str(), "lifecycle": hook});
                 let containers: Value = containers.iter().map(with_hook).collect();
                 let body = json!({"spec": {"template": {"spec": {"containers": containers}}}});
-                patch(of.0, &of.1, "strategic", &body)
+                patch_step(owner.0, &owner.1, "strategic", &body)
             }
         })
     }
 }
 
-/// Adds changes to those that were tried: nodes add up, and others replace their like.
-pub(super) fn merge(known: &mut Vec<Change>, more: Vec<Change>) {
-    for mut change in more {
-        let Some(own) = known.iter_mut().find(|own| own.target() == change.target()) else {
-            known.push(change);
+/// Merges changes by target: node counts are added up, and other changes are replaced.
+pub(super) fn merge_changes(existing: &mut Vec<RemedyChange>, additions: Vec<RemedyChange>) {
+    for mut change in additions {
+        let Some(previous) =
+            existing.iter_mut().find(|previous| previous.target() == change.target())
+        else {
+            existing.push(change);
             continue;
         };
-        if let (Change::Nodes { count: before, .. }, Change::Nodes { count, .. }) =
-            (&*own, &mut change)
+        if let (RemedyChange::Nodes { count: before, .. }, RemedyChange::Nodes { count, .. }) =
+            (&*previous, &mut change)
         {
             *count += before;
         }
-        *own = change;
+        *previous = change;
     }
 }
 
-/// The autoscaler of a workload.
-pub(super) fn scaler_of<'m>(
-    owner: &Owner,
+pub(super) fn find_hpa<'m>(
+    owner: &WorkloadId,
     model: &'m Model,
 ) -> Option<&'m Arc<HorizontalPodAutoscaler>> {
-    let all = model.in_namespace(Kind::HorizontalPodAutoscaler, &owner.1.namespace);
-    all.filter_map(HorizontalPodAutoscaler::of).find(|own| {
-        let target = &own.spec.scale_target_ref;
+    let hpas = model.in_namespace(Kind::HorizontalPodAutoscaler, &owner.1.namespace);
+    hpas.filter_map(HorizontalPodAutoscaler::of).find(|hpa| {
+        let target = &hpa.spec.scale_target_ref;
         target.kind == owner.0 && target.name == owner.1.name
     })
 }
 
-/// So many replicas for a workload, if it has such a number.
-pub(super) fn replicas(workload: &Workload, count: usize, model: &Model) -> Option<Change> {
-    let scaler = scaler_of(&workload.owner, model);
-    let scaler =
-        scaler.map(|own| (own.metadata.key(), usize::try_from(own.spec.max_replicas).unwrap_or(0)));
-    let of = workload.owner.clone();
-    survey::SCALABLE.contains(&of.0).then_some(Change::Replicas { of, scaler, count })
+/// The change that scales a workload to `count` replicas, if it is scalable.
+pub(super) fn scale_remedy(
+    workload: &SurveyedWorkload,
+    count: usize,
+    model: &Model,
+) -> Option<RemedyChange> {
+    let hpa = find_hpa(&workload.owner, model);
+    let hpa =
+        hpa.map(|hpa| (hpa.metadata.key(), usize::try_from(hpa.spec.max_replicas).unwrap_or(0)));
+    let owner = workload.owner.clone();
+    survey::SCALABLE.contains(&owner.0).then_some(RemedyChange::Replicas { owner, hpa, count })
 }
 
-/// Raises what a refusal of a quota names, so that so many more such objects are admitted.
+/// Raises the limits in an "exceeded quota" message, so that `count` more such objects are admitted.
 ///
 /// Source of the message: kubernetes/apiserver:pkg/admission/plugin/resourcequota/controller.go.
-pub(super) fn quota(message: &str, namespace: &Str, count: usize) -> Vec<Change> {
+pub(super) fn quota_remedies(message: &str, namespace: &Str, count: usize) -> Vec<RemedyChange> {
     let parts = || {
         let (name, rest) = message.split_once("exceeded quota: ")?.1.split_once(", requested: ")?;
         let (requested, rest) = rest.split_once(", used: ")?;
@@ -237,11 +267,11 @@ pub(super) fn quota(message: &str, namespace: &Str, count: usize) -> Vec<Change>
     };
     let Some((name, requested, used)) = parts() else { return Vec::new() };
     let raise = |(requested, used): (&str, &str)| {
-        let (resource, each) = requested.split_once('=')?;
-        let (each, used): (Quantity, Quantity) =
-            (each.parse().ok()?, used.split_once('=')?.1.parse().ok()?);
-        let hard = (0..count.max(1)).fold(used, |sum, _| sum.plus(each));
-        Some(Change::Quota {
+        let (resource, request) = requested.split_once('=')?;
+        let (request, used): (Quantity, Quantity) =
+            (request.parse().ok()?, used.split_once('=')?.1.parse().ok()?);
+        let hard = (0..count.max(1)).fold(used, |sum, _| sum.plus(request));
+        Some(RemedyChange::Quota {
             key: ObjectKey::new(namespace.clone(), name),
             resource: resource.to_owned(),
             hard,
@@ -250,29 +280,29 @@ pub(super) fn quota(message: &str, namespace: &Str, count: usize) -> Vec<Change>
     requested.split(',').zip(used.split(',')).filter_map(raise).collect()
 }
 
-/// Collects the changes that end shortages; the pods that need nodes share them.
+/// Collects the changes that resolve shortages. Pending pods share the new nodes.
 #[derive(Debug, Default)]
-pub(super) struct Needs {
-    changes: Vec<Change>,
-    homeless: Vec<(Arc<Pod>, usize)>,
-    /// A zone in which no node helps.
+pub(super) struct RemedyPlanner {
+    changes: Vec<RemedyChange>,
+    pending: Vec<(Arc<Pod>, usize)>,
+    /// The lost zone, to which no nodes can be added.
     pub(super) lost_zone: Option<Str>,
 }
 
-impl Needs {
-    pub(super) fn push(&mut self, changes: impl IntoIterator<Item = Change>) {
-        merge(&mut self.changes, changes.into_iter().collect());
+impl RemedyPlanner {
+    pub(super) fn push(&mut self, changes: impl IntoIterator<Item = RemedyChange>) {
+        merge_changes(&mut self.changes, changes.into_iter().collect());
     }
 
-    /// What gives a workload `count` more pods.
-    pub(super) fn add(
+    /// Adds the changes that let a workload run `count` more pods.
+    pub(super) fn add_shortage(
         &mut self,
-        trial: &Trial,
-        (owner, shortage): (&Owner, &Shortage),
+        trial: &AskTrial,
+        (owner, shortage): (&WorkloadId, &PodShortage),
         count: usize,
     ) {
-        if let Some(message) = &shortage.refusal {
-            self.push(quota(
+        if let Some(message) = &shortage.rejection {
+            self.push(quota_remedies(
                 message,
                 &owner.1.namespace,
                 count.saturating_sub(shortage.unschedulable.len()),
@@ -280,92 +310,94 @@ impl Needs {
         }
         let Some(pod) = shortage.unschedulable.first() else { return };
         let rules: Vec<usize> =
-            hard_spread_rules(&pod.spec).into_iter().map(|(place, _)| place).collect();
+            hard_spread_constraints(&pod.spec).into_iter().map(|(index, _)| index).collect();
         let is_spread = shortage.message.contains("topology spread") && !rules.is_empty();
         let can_patch =
             trial.survey.workloads.contains_key(owner) && survey::SCALABLE.contains(&owner.0);
-        if is_spread && can_patch && capacity::places_for(&pod.spec, trial) >= count {
-            self.push([Change::Spread { of: owner.clone(), rules }]);
+        if is_spread && can_patch && capacity::capacity_for(&pod.spec, trial) >= count {
+            self.push([RemedyChange::Spread { owner: owner.clone(), rules }]);
         } else if owner.0 != Kind::DaemonSet && !shortage.message.contains(UNBOUND_CLAIM) {
-            self.homeless.push((pod.clone(), count.max(1)));
+            self.pending.push((pod.clone(), count.max(1)));
         }
     }
 
-    pub(super) fn into_changes(mut self, trial: &Trial) -> Vec<Change> {
-        let mut groups: Vec<(Vec<Like>, Vec<Amounts>, usize)> = Vec::new();
-        for (pod, count) in &self.homeless {
-            let likes = self.likes(pod, trial);
-            let asked = vec![Amounts::of_pod(&pod.spec); *count];
-            // Such pods do not share a node.
-            let message = super::shortage::unschedulable(pod).map_or("", Str::as_str);
-            let apart = if message.contains("anti-affinity") || message.contains("free ports") {
+    pub(super) fn into_changes(mut self, trial: &AskTrial) -> Vec<RemedyChange> {
+        let mut groups: Vec<(Vec<NodeBlueprint>, Vec<MilliResources>, usize)> = Vec::new();
+        for (pod, count) in &self.pending {
+            let templates = self.node_templates(pod, trial);
+            let requests = vec![MilliResources::requested_by(&pod.spec); *count];
+            // Pods with anti-affinity or host ports cannot share a node.
+            let message = super::shortage::unschedulable_message(pod).map_or("", Str::as_str);
+            let min_nodes = if message.contains("anti-affinity") || message.contains("free ports") {
                 *count
             } else {
                 1
             };
-            match groups.iter_mut().find(|(known, ..)| *known == likes) {
-                Some((_, pods, least)) => {
-                    pods.extend(asked);
-                    *least = apart.max(*least);
+            match groups.iter_mut().find(|(existing, ..)| *existing == templates) {
+                Some((_, pods, min)) => {
+                    pods.extend(requests);
+                    *min = min_nodes.max(*min);
                 }
-                None => groups.push((likes, asked, apart)),
+                None => groups.push((templates, requests, min_nodes)),
             }
         }
-        for (likes, pods, least) in groups {
-            let Some((like, _)) = likes.first() else { continue };
-            let empty = Amounts::left_on(like, trial.model(), capacity::is_daemon);
-            let count = capacity::nodes_for(&empty, pods).max(least);
-            self.push([Change::Nodes { likes, count }]);
+        for (templates, pods, min) in groups {
+            let Some((template, _)) = templates.first() else { continue };
+            let empty = MilliResources::free_on(template, trial.model(), capacity::is_daemon);
+            let count = capacity::nodes_needed(&empty, pods).max(min);
+            self.push([RemedyChange::Nodes { templates, count }]);
         }
         self.changes
     }
 
-    /// For each zone a node of the dump whose like would take the pod; open nodes before others.
-    fn likes(&self, pod: &Pod, trial: &Trial) -> Vec<Like> {
-        let (model, asked) = (trial.model(), Amounts::of_pod(&pod.spec));
+    /// Picks, for each zone, a node whose copy would fit the pod. Schedulable nodes are preferred.
+    fn node_templates(&self, pod: &Pod, trial: &AskTrial) -> Vec<NodeBlueprint> {
+        let (model, requests) = (trial.model(), MilliResources::requested_by(&pod.spec));
         let is_added =
             |node: &Node| node.metadata.creation_timestamp.is_some_and(|at| !at.is_past());
-        let takes = |node: &&Arc<Node>| {
+        let fits = |node: &&Arc<Node>| {
             !is_added(node)
-                && capacity::suits(node, &pod.spec)
-                && Amounts::left_on(node, model, capacity::is_daemon).holds(&asked) > 0
+                && capacity::is_eligible_node(node, &pod.spec)
+                && MilliResources::free_on(node, model, capacity::is_daemon).fit_count(&requests)
+                    > 0
         };
-        let mut all: Vec<&Arc<Node>> = survey::nodes(model).filter(takes).collect();
-        // A pod that keeps its name keeps its volume, too, and that stays in its zone.
-        let before = trial.survey.workloads.values().flat_map(|own| &own.pods);
-        let before =
-            before.filter(|own| own.metadata.key() == pod.metadata.key()).find_map(|own| {
+        let mut candidates: Vec<&Arc<Node>> = survey::nodes(model).filter(fits).collect();
+        // A pod that keeps its name also keeps its volume, which is tied to its zone.
+        let old_pods = trial.survey.workloads.values().flat_map(|workload| &workload.pods);
+        let old_zone =
+            old_pods.filter(|old| old.metadata.key() == pod.metadata.key()).find_map(|old| {
                 zone_of(Node::of(
-                    model.get(Kind::Node, &ObjectKey::new("", own.spec.node_name.clone()))?,
+                    model.get(Kind::Node, &ObjectKey::new("", old.spec.node_name.clone()))?,
                 )?)
             });
-        all.retain(|node| before.is_none() || zone_of(node) == before);
-        all.sort_by_key(|node| {
-            let is_closed =
-                node.spec.unschedulable || trial.watch.dead.contains(&node.metadata.name);
-            (is_control_plane(node), is_closed, natural(&node.metadata.name))
+        candidates.retain(|node| old_zone.is_none() || zone_of(node) == old_zone);
+        candidates.sort_by_key(|node| {
+            let is_unschedulable =
+                node.spec.unschedulable || trial.watch.dead_nodes.contains(&node.metadata.name);
+            (is_control_plane(node), is_unschedulable, natural_sort_key(&node.metadata.name))
         });
         let is_lost =
             |node: &Node| self.lost_zone.is_some() && zone_of(node) == self.lost_zone.as_ref();
-        let mut likes: Vec<Like> = Vec::new();
-        for node in all.iter().filter(|node| !is_lost(node) && !is_control_plane(node)) {
-            if likes.iter().all(|(_, zone)| zone.as_ref() != zone_of(node)) {
-                likes.push((Arc::clone(node), zone_of(node).cloned()));
+        let mut templates: Vec<NodeBlueprint> = Vec::new();
+        for node in candidates.iter().filter(|node| !is_lost(node) && !is_control_plane(node)) {
+            if templates.iter().all(|(_, zone)| zone.as_ref() != zone_of(node)) {
+                templates.push((Arc::clone(node), zone_of(node).cloned()));
             }
         }
-        // A zone without open nodes is being left, unless the pod must spread over it.
-        let is_open = |(node, _): &Like| !node.spec.unschedulable;
-        if hard_spread_rules(&pod.spec).is_empty()
+        // Skip zones without schedulable nodes, which are being vacated, unless the pod must spread across
+        // them.
+        let is_schedulable = |(node, _): &NodeBlueprint| !node.spec.unschedulable;
+        if hard_spread_constraints(&pod.spec).is_empty()
             && pod.spec.affinity.is_none()
-            && likes.iter().any(is_open)
+            && templates.iter().any(is_schedulable)
         {
-            likes.retain(is_open);
+            templates.retain(is_schedulable);
         }
-        let elsewhere = capacity::open_nodes(trial)
+        let other_zone = capacity::schedulable_nodes(trial)
             .find(|node| !is_lost(node))
             .map(|node| zone_of(node).cloned());
-        let moved = all.first().zip(elsewhere).filter(|_| likes.is_empty());
-        likes.extend(moved.map(|(node, zone)| (Arc::clone(node), zone)));
-        likes
+        let moved = candidates.first().zip(other_zone).filter(|_| templates.is_empty());
+        templates.extend(moved.map(|(node, zone)| (Arc::clone(node), zone)));
+        templates
     }
 }

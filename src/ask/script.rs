@@ -1,6 +1,7 @@
-//! The text of the scenario that an experiment plays.
+//! Generates the scenario source that an experiment runs.
 //!
-//! Invariant: it names the dump and the manifests, and copies no pod template from them.
+//! Invariant: the scenario refers to the dump and the manifests by name and never copies a pod template from
+//! them.
 
 use std::fmt::Write as _;
 
@@ -9,35 +10,36 @@ use crate::api::{Kind, Node, ObjectKey, Quantity, Str};
 use crate::kernel::{OrderedMap, SimTime};
 use crate::texts::escaping::is_unprintable;
 
-/// How every kept scenario begins. Only a file that begins like this is overwritten.
+/// The first line of every saved scenario. Only files that start with it are overwritten.
 pub const SIGNATURE: &str = "// prova ask\n";
 /// The bookmark at which the dashboard opens.
-pub const FIRST_BREAK: &str = "first-break";
+pub const FIRST_FAILURE: &str = "first-break";
 
 /// The end of a run that has not settled yet.
-const OPEN_END: &str = "168h";
-/// What a kubelet keeps back from a new node's memory: its default eviction threshold.
+const DEFAULT_UNTIL: &str = "168h";
+/// The memory that a kubelet reserves on a new node: its default eviction threshold.
 const RESERVED_MEMORY: i64 = 100 << 20;
-/// Labels that tell one node from its equals, or that the scenario's `zone` sets.
-const OWN_LABELS: [&str; 2] = ["kubernetes.io/hostname", "failure-domain.beta.kubernetes.io/zone"];
+/// Labels that are unique to a node, or that the scenario's `zone` sets.
+const PER_NODE_LABELS: [&str; 2] =
+    ["kubernetes.io/hostname", "failure-domain.beta.kubernetes.io/zone"];
 
-/// A scenario in the making.
+/// A scenario under construction.
 #[derive(Clone, Debug, Default)]
-pub struct Script {
+pub struct ScenarioScript {
     pub(super) title: String,
     pub(super) notes: String,
     pub(super) seed: u64,
     pub(super) until: Option<SimTime>,
-    pub(super) setup: Setup,
+    pub(super) setup: ScriptSetup,
     pub(super) settings: OrderedMap<String, String>,
-    pub(super) steps: Vec<Step>,
+    pub(super) steps: Vec<ScriptStep>,
     pub(super) expect: Vec<String>,
-    pub(super) first_break: Option<SimTime>,
+    pub(super) first_failure: Option<SimTime>,
 }
 
-/// What must be known when a run begins: a run with another setup cannot be forked.
+/// The configuration that is fixed when a run starts. A run can be forked only for the same setup.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub(super) struct Setup {
+pub(super) struct ScriptSetup {
     pub(super) nodes: Vec<String>,
     /// The groups of a cluster autoscaler, each with its zone.
     pub(super) autoscaled: Vec<(Option<Str>, String)>,
@@ -46,29 +48,28 @@ pub(super) struct Setup {
 }
 
 #[derive(Clone, Debug)]
-pub(super) struct Step {
+pub(super) struct ScriptStep {
     pub(super) at: SimTime,
-    pub(super) action: Words,
+    pub(super) action: ScriptAction,
     pub(super) note: String,
 }
 
-/// What a step does.
 #[derive(Clone, Debug)]
-pub(super) enum Words {
+pub(super) enum ScriptAction {
     Plain(String),
-    /// Applies the file of this name, which a kept scenario names from its own folder.
+    /// Applies this file. A saved scenario refers to it by a relative path.
     Apply(String),
 }
 
-impl Script {
-    /// The text; `path` gives the name by which it mentions a file.
-    pub fn text(&self, dump: &[String], path: &dyn Fn(&str) -> String) -> String {
-        let Setup { nodes, autoscaled, images, traffic } = &self.setup;
-        let until = self.until.map_or_else(|| quoted(OPEN_END), time);
+impl ScenarioScript {
+    /// Renders the scenario. `path` maps a file name to the path to write.
+    pub fn to_ron(&self, dump: &[String], path: &dyn Fn(&str) -> String) -> String {
+        let ScriptSetup { nodes, autoscaled, images, traffic } = &self.setup;
+        let until = self.until.map_or_else(|| quote(DEFAULT_UNTIL), time_literal);
         let mut lines = vec![
             format!("{SIGNATURE}("),
-            format!("    title: {},", quoted(&self.title)),
-            format!("    notes: {},", quoted(&self.notes)),
+            format!("    title: {},", quote(&self.title)),
+            format!("    notes: {},", quote(&self.notes)),
             format!("    seed: {},", self.seed),
             format!("    until: {until},"),
             "    cluster: (".to_owned(),
@@ -81,21 +82,21 @@ impl Script {
                 lines.push(format!("{pad}{close},"));
             }
         };
-        list(8, ("from: [", ']'), dump.iter().map(|name| quoted(&path(name))).collect());
+        list(8, ("from: [", ']'), dump.iter().map(|name| quote(&path(name))).collect());
         let groups = nodes.iter().chain(autoscaled.iter().map(|(_, group)| group));
         list(8, ("nodes: [", ']'), groups.cloned().collect());
         let addons = (!autoscaled.is_empty()).then(|| "metrics_server, cluster_autoscaler".into());
         list(8, ("addons: [", ']'), addons.into_iter().collect());
         list(8, ("images: {", '}'), images.clone());
-        let setting = |(name, value): (&String, &String)| [quoted(name), quoted(value)].join(": ");
+        let setting = |(name, value): (&String, &String)| [quote(name), quote(value)].join(": ");
         list(8, ("settings: {", '}'), self.settings.iter().map(setting).collect());
         lines.push("    ),".to_owned());
-        let mark = |at| format!("(name: {}, at: {})", quoted(FIRST_BREAK), time(at));
+        let bookmark = |at| format!("(name: {}, at: {})", quote(FIRST_FAILURE), time_literal(at));
         for (name, items) in [
             ("traffic", traffic.clone()),
-            ("steps", self.steps.iter().map(|step| step.text(path)).collect()),
+            ("steps", self.steps.iter().map(|step| step.to_ron(path)).collect()),
             ("expect", self.expect.clone()),
-            ("bookmarks", self.first_break.map(mark).into_iter().collect()),
+            ("bookmarks", self.first_failure.map(bookmark).into_iter().collect()),
         ] {
             if !items.is_empty() {
                 lines
@@ -106,83 +107,88 @@ impl Script {
     }
 }
 
-impl Step {
-    fn text(&self, path: &dyn Fn(&str) -> String) -> String {
+impl ScriptStep {
+    fn to_ron(&self, path: &dyn Fn(&str) -> String) -> String {
         let action = match &self.action {
-            Words::Plain(words) => words.clone(),
-            Words::Apply(file) => format!("apply({})", quoted(&path(file))),
+            ScriptAction::Plain(source) => source.clone(),
+            ScriptAction::Apply(file) => format!("apply({})", quote(&path(file))),
         };
         let note = Some(&self.note).filter(|note| !note.is_empty());
-        let note = note.map(|note| format!(", note: {}", quoted(note))).unwrap_or_default();
-        format!("(at: {}, do: {action}{note})", time(self.at))
+        let note = note.map(|note| format!(", note: {}", quote(note))).unwrap_or_default();
+        format!("(at: {}, do: {action}{note})", time_literal(self.at))
     }
 }
 
-/// A string of RON.
-pub(super) fn quoted(text: &str) -> String {
+/// Formats `text` as a RON string literal.
+pub(super) fn quote(text: &str) -> String {
     let mut out = '"'.to_string();
-    for letter in text.chars() {
-        if letter.is_control() || is_unprintable(letter) {
+    for ch in text.chars() {
+        if ch.is_control() || is_unprintable(ch) {
             // Writing to a String cannot fail.
-            let _ = write!(out, "\\u{{{:x}}}", u32::from(letter));
+            let _ = write!(out, "\\u{{{:x}}}", u32::from(ch));
         } else {
-            out.extend(matches!(letter, '"' | '\\').then_some('\\').into_iter().chain([letter]));
+            out.extend(matches!(ch, '"' | '\\').then_some('\\').into_iter().chain([ch]));
         }
     }
     out + "\""
 }
 
-/// A time, rounded up to a millisecond.
-pub(super) fn time(at: SimTime) -> String {
+/// Formats a time, rounded up to a millisecond.
+pub(super) fn time_literal(at: SimTime) -> String {
     match at.as_nanos().div_ceil(1_000_000) {
         millis if millis.is_multiple_of(1_000) => format!("\"{}s\"", millis / 1_000),
         millis => format!("\"{millis}ms\""),
     }
 }
 
-/// An object as a scenario names it.
-pub(super) fn reference(kind: Kind, key: &ObjectKey) -> String {
-    quoted(&format!("{}/{key}", kind.name().to_ascii_lowercase()))
+/// Formats an object reference in scenario syntax.
+pub(super) fn object_ref(kind: Kind, key: &ObjectKey) -> String {
+    quote(&format!("{}/{key}", kind.name().to_ascii_lowercase()))
 }
 
-/// The step that patches an object; `how` is the type of the patch.
-pub(super) fn patch(kind: Kind, key: &ObjectKey, how: &str, body: &serde_json::Value) -> String {
-    let word = |text: &str| format!("'{}'", text.replace('\'', r"'\''"));
-    let is_plain = |text: &str| text.chars().all(|it| it.is_alphanumeric() || "-.".contains(it));
-    let name = |text: &str| if is_plain(text) { text.to_owned() } else { word(text) };
-    let (kind, body) = (kind.name().to_ascii_lowercase(), word(&body.to_string()));
+/// Builds the step that patches an object.
+pub(super) fn patch_step(
+    kind: Kind,
+    key: &ObjectKey,
+    patch_type: &str,
+    body: &serde_json::Value,
+) -> String {
+    let shell_quote = |text: &str| format!("'{}'", text.replace('\'', r"'\''"));
+    let is_plain = |text: &str| text.chars().all(|ch| ch.is_alphanumeric() || "-.".contains(ch));
+    let name = |text: &str| if is_plain(text) { text.to_owned() } else { shell_quote(text) };
+    let (kind, body) = (kind.name().to_ascii_lowercase(), shell_quote(&body.to_string()));
     let (namespace, name) = (name(&key.namespace), name(&key.name));
-    let command = format!("patch {kind} {name} -n {namespace} --type={how} -p {body}");
-    format!("kubectl({})", quoted(&command))
+    let command = format!("patch {kind} {name} -n {namespace} --type={patch_type} -p {body}");
+    format!("kubectl({})", quote(&command))
 }
 
-/// A group of nodes with the allocatable resources, labels and taints of `like`; `size` is its `count`
+/// A group of nodes with the allocatable resources, labels and taints of `template`; `size` is its `count`
 /// or `autoscale` field.
-pub(super) fn node_group(name: &str, like: &Node, zone: Option<&Str>, size: &str) -> String {
-    let amount = |name: &Str| like.status.allocatable.get(name).copied();
-    let mut fields = vec![format!("name: {}", quoted(name)), size.to_owned()];
+pub(super) fn node_group(name: &str, template: &Node, zone: Option<&Str>, size: &str) -> String {
+    let amount = |name: &Str| template.status.allocatable.get(name).copied();
+    let mut fields = vec![format!("name: {}", quote(name)), size.to_owned()];
     fields.extend(amount(&CPU).map(|cpu| format!("cpu: \"{}m\"", cpu.milli_value())));
-    let memory = amount(&MEMORY).map(|own| own.value().saturating_add(RESERVED_MEMORY));
+    let memory = amount(&MEMORY).map(|memory| memory.value().saturating_add(RESERVED_MEMORY));
     fields.extend(memory.map(|bytes| format!("memory: \"{}Ki\"", bytes / 1_024)));
-    let disk = like.status.capacity.get(&EPHEMERAL_STORAGE).map(Quantity::value);
+    let disk = template.status.capacity.get(&EPHEMERAL_STORAGE).map(Quantity::value);
     fields.extend(disk.map(|bytes| format!("storage: \"{}Ki\"", bytes / 1_024)));
     fields.extend(amount(&PODS).map(|pods| format!("pods: {}", pods.value())));
-    fields.extend(zone.map(|zone| format!("zone: {}", quoted(zone))));
-    // Volume drivers repeat the zone in labels of their own.
-    let own_zone = super::survey::zone_of(like);
-    let labels = like.metadata.labels.iter();
+    fields.extend(zone.map(|zone| format!("zone: {}", quote(zone))));
+    // Volume drivers repeat the zone in their own labels.
+    let template_zone = super::survey::zone_of(template);
+    let labels = template.metadata.labels.iter();
     let labels =
-        labels.filter(|(key, _)| **key != LABEL_ZONE && !OWN_LABELS.contains(&key.as_str()));
+        labels.filter(|(key, _)| **key != LABEL_ZONE && !PER_NODE_LABELS.contains(&key.as_str()));
     let labels = labels.map(|(key, value)| {
         let value =
-            zone.filter(|_| key.contains("zone") && Some(value) == own_zone).unwrap_or(value);
-        [quoted(key), quoted(value)].join(": ")
+            zone.filter(|_| key.contains("zone") && Some(value) == template_zone).unwrap_or(value);
+        [quote(key), quote(value)].join(": ")
     });
     fields.push(format!("labels: {{{}}}", labels.collect::<Vec<_>>().join(", ")));
-    let taints = like.spec.taints.iter().filter(|own| !super::capacity::is_transient(own));
-    let taints = taints.map(|own| {
-        let (key, value) = (quoted(&own.key), quoted(&own.value));
-        format!("(key: {key}, value: {value}, effect: {})", own.effect.name())
+    let taints = template.spec.taints.iter().filter(|taint| !super::capacity::is_transient(taint));
+    let taints = taints.map(|taint| {
+        let (key, value) = (quote(&taint.key), quote(&taint.value));
+        format!("(key: {key}, value: {value}, effect: {})", taint.effect.name())
     });
     let taints = taints.collect::<Vec<_>>().join(", ");
     fields.extend((!taints.is_empty()).then(|| format!("taints: [{taints}]")));

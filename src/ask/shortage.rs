@@ -1,4 +1,4 @@
-//! Why a workload has fewer ready pods than it wants.
+//! Diagnoses why a workload has fewer ready pods than desired.
 
 use std::sync::Arc;
 
@@ -11,183 +11,212 @@ use crate::observe::Model;
 use crate::texts::Lang;
 use crate::texts::ask::Finding;
 
-use super::say;
-use super::survey::{Class, Owner, Workload};
-use super::trial::Trial;
+use super::localize;
+use super::survey::{SurveyedWorkload, WorkloadClass, WorkloadId};
+use super::trial::AskTrial;
 
-/// What the scheduler says of a pod that waits for a volume, and for no node.
+/// The scheduler's message for a pod that waits for a volume rather than a node.
 pub(super) const UNBOUND_CLAIM: &str = "unbound immediate PersistentVolumeClaims";
 
 #[derive(Clone, Debug, Default)]
-pub(super) struct Shortage {
+pub(super) struct PodShortage {
     pub(super) text: String,
-    /// When it began, where that is known.
+    /// The start of the shortage, if known.
     pub(super) since: Option<SimTime>,
-    /// The pods that no node takes, and the scheduler's message.
+    /// The unschedulable pods. `message` is the scheduler's reason.
     pub(super) unschedulable: Vec<Arc<Pod>>,
     pub(super) message: Str,
-    /// Why the API server refuses its pods.
-    pub(super) refusal: Option<Str>,
-    /// Whether only time is lacking.
-    pub(super) may_pass: bool,
+    /// The API server's reason for rejecting the workload's pods.
+    pub(super) rejection: Option<Str>,
+    /// Whether the shortage may resolve by itself.
+    pub(super) is_transient: bool,
 }
 
-/// The pods of a workload that have not ended.
-pub(super) fn pods_of<'m>(workload: &Workload, model: &'m Model) -> Vec<&'m Arc<Pod>> {
+/// The workload's pods that are not in a terminal phase.
+pub(super) fn active_pods<'m>(workload: &SurveyedWorkload, model: &'m Model) -> Vec<&'m Arc<Pod>> {
     let (kind, key) = &workload.owner;
-    let keys: Vec<ObjectKey> = if workload.has_object() || *kind == Kind::Job || *kind == Kind::Pod
-    {
-        model.pods_of(*kind, key).into_iter().map(|pod| pod.metadata.key()).collect()
-    } else {
-        workload.pods.iter().map(|pod| pod.metadata.key()).collect()
-    };
+    let keys: Vec<ObjectKey> =
+        if workload.has_workload_object() || *kind == Kind::Job || *kind == Kind::Pod {
+            model.pods_of(*kind, key).into_iter().map(|pod| pod.metadata.key()).collect()
+        } else {
+            workload.pods.iter().map(|pod| pod.metadata.key()).collect()
+        };
     let pods = keys.iter().filter_map(|key| model.get(Kind::Pod, key)).filter_map(Pod::of);
     pods.filter(|pod| !pod.is_terminal()).collect()
 }
 
-/// The scheduler's message about a pod that no node takes.
-pub(super) fn unschedulable(pod: &Pod) -> Option<&Str> {
+/// The scheduler's message, if the pod is unschedulable.
+pub(super) fn unschedulable_message(pod: &Pod) -> Option<&Str> {
     let condition = pod.status.conditions.get(&POD_SCHEDULED)?;
-    let waits = pod.spec.node_name.is_empty() && !pod.metadata.is_terminating();
-    (waits && condition.reason == "Unschedulable").then_some(&condition.message)
+    let is_pending = pod.spec.node_name.is_empty() && !pod.metadata.is_terminating();
+    (is_pending && condition.reason == "Unschedulable").then_some(&condition.message)
 }
 
-/// What keeps a workload from having all its pods, if anything can be seen.
-pub(super) fn of(trial: &Trial, workload: &Workload, lang: Lang) -> Option<Shortage> {
-    let (model, dead) = (trial.model(), &trial.watch.dead);
-    let mut pods = pods_of(workload, model);
-    // What the experiment did comes before what was so in the dump.
-    pods.sort_by_key(|pod| trial.watch.hopeless.contains(&pod.metadata.uid));
-    let refusal = refusal(trial, &workload.owner);
-    let waiting = pods.iter().copied().filter(|pod| unschedulable(pod).is_some());
+/// Finds the reason why a workload lacks pods, if one is visible.
+pub(super) fn diagnose(
+    trial: &AskTrial,
+    workload: &SurveyedWorkload,
+    lang: Lang,
+) -> Option<PodShortage> {
+    let (model, dead) = (trial.model(), &trial.watch.dead_nodes);
+    let mut pods = active_pods(workload, model);
+    // Report pods that the experiment affected before those that were already unready in the dump.
+    pods.sort_by_key(|pod| trial.watch.initially_unready.contains(&pod.metadata.uid));
+    let rejection = pod_creation_failure(trial, &workload.owner);
+    let waiting = pods.iter().copied().filter(|pod| unschedulable_message(pod).is_some());
     let waiting: Vec<Arc<Pod>> = waiting.cloned().collect();
     if let Some(first) = waiting.first() {
-        let message = unschedulable(first).cloned().unwrap_or_default();
-        let why = explained(&message, &first.spec, !dead.is_empty(), lang);
-        let text = say!(lang, Finding::Pending, count = waiting.len(), why = why);
+        let message = unschedulable_message(first).cloned().unwrap_or_default();
+        let reason = explain_scheduling_failure(&message, &first.spec, !dead.is_empty(), lang);
+        let text = localize!(lang, Finding::Pending, count = waiting.len(), why = reason);
         let created = waiting.iter().filter_map(|pod| pod.metadata.creation_timestamp);
-        let since = created.map(|at| at.0).filter(|at| *at >= trial.begins).min();
-        let refusal = refusal.map(|(_, message)| message);
-        return Some(Shortage {
+        let since = created.map(|at| at.0).filter(|at| *at >= trial.start).min();
+        let rejection = rejection.map(|(_, message)| message);
+        return Some(PodShortage {
             text,
             since,
             unschedulable: waiting,
             message,
-            refusal,
-            may_pass: false,
+            rejection,
+            is_transient: false,
         });
     }
-    if let Some((at, message)) = refusal {
-        // The rest names one of many pods that were never created.
-        let why =
-            bounded(message.split_once("is forbidden: ").map_or(message.as_str(), |(_, why)| why));
-        let text = say!(lang, Finding::Refused, why = why);
-        return Some(Shortage { text, since: at, refusal: Some(message), ..Shortage::default() });
+    if let Some((at, message)) = rejection {
+        // Drop the prefix, which names just one of many pods that were never created.
+        let reason = bounded(
+            message.split_once("is forbidden: ").map_or(message.as_str(), |(_, reason)| reason),
+        );
+        let text = localize!(lang, Finding::Refused, why = reason);
+        return Some(PodShortage {
+            text,
+            since: at,
+            rejection: Some(message),
+            ..PodShortage::default()
+        });
     }
-    let plain = |text, may_pass| Some(Shortage { text, may_pass, ..Shortage::default() });
+    let plain =
+        |text, is_transient| Some(PodShortage { text, is_transient, ..PodShortage::default() });
     let is_lost = |pod: &&&Arc<Pod>| dead.contains(&pod.spec.node_name);
-    let is_gone = pods.len() < workload.pods.len() || pods.iter().any(|pod| is_lost(&pod));
+    let has_lost_pods = pods.len() < workload.pods.len() || pods.iter().any(|pod| is_lost(&pod));
     match workload.class {
-        Class::Bare if is_gone => return plain(say!(lang, Finding::Bare), false),
-        Class::Operated if is_gone => return plain(say!(lang, Finding::Operated), true),
-        Class::Daemon | Class::Static if is_gone => {
-            return plain(say!(lang, Finding::Bound), false);
+        WorkloadClass::Bare if has_lost_pods => {
+            return plain(localize!(lang, Finding::Bare), false);
         }
-        Class::Replicated
-        | Class::Daemon
-        | Class::Static
-        | Class::Bare
-        | Class::Operated
-        | Class::Batch => {}
+        WorkloadClass::Operated if has_lost_pods => {
+            return plain(localize!(lang, Finding::Operated), true);
+        }
+        WorkloadClass::Daemon | WorkloadClass::Static if has_lost_pods => {
+            return plain(localize!(lang, Finding::Bound), false);
+        }
+        WorkloadClass::Replicated
+        | WorkloadClass::Daemon
+        | WorkloadClass::Static
+        | WorkloadClass::Bare
+        | WorkloadClass::Operated
+        | WorkloadClass::Batch => {}
     }
     let starting =
         |pod: &&&Arc<Pod>| !pod.is_ready() && !is_lost(pod) && !pod.metadata.is_terminating();
     if let Some(pod) = pods.iter().find(starting) {
-        let why = bounded(&why_not_ready(pod, model));
-        return plain(say!(lang, Finding::NotReady, pod = pod.metadata.name, why = why), true);
+        let reason = bounded(&why_not_ready(pod, model));
+        return plain(
+            localize!(lang, Finding::NotReady, pod = pod.metadata.name, why = reason),
+            true,
+        );
     }
     let lost = pods.iter().find(is_lost)?;
     let (pod, node) = (&lost.metadata.name, &lost.spec.node_name);
     if lost.metadata.is_terminating() && workload.owner.0 == Kind::StatefulSet {
-        return plain(say!(lang, Finding::StatefulSetWaits, pod = pod, node = node), false);
+        return plain(localize!(lang, Finding::StatefulSetWaits, pod = pod, node = node), false);
     }
-    plain(say!(lang, Finding::NotEvicted, pod = pod, node = node), true)
+    plain(localize!(lang, Finding::NotEvicted, pod = pod, node = node), true)
 }
 
-/// Why the pods of a workload found no node, where they are gone by now.
-pub(super) fn past(trial: &Trial, workload: &Workload) -> Shortage {
+/// Finds in the events why a workload's pods were unschedulable, after the pods were deleted.
+pub(super) fn from_past_events(trial: &AskTrial, workload: &SurveyedWorkload) -> PodShortage {
     let key = &workload.owner.1;
     let events = trial.model().in_namespace(Kind::Event, &key.namespace).filter_map(Event::of);
     let prefix = format!("{}-", key.name);
-    let mut refusals = events.filter(|own| own.reason == "FailedScheduling");
-    let found = refusals.find(|own| own.involved_object.name.starts_with(&prefix));
-    let text = found.and_then(|own| own.message.split(" preemption:").next()).map(bounded);
-    Shortage { text: text.unwrap_or_default(), ..Shortage::default() }
+    let mut failures = events.filter(|event| event.reason == "FailedScheduling");
+    let found = failures.find(|event| event.involved_object.name.starts_with(&prefix));
+    let text = found.and_then(|event| event.message.split(" preemption:").next()).map(bounded);
+    PodShortage { text: text.unwrap_or_default(), ..PodShortage::default() }
 }
 
-/// The scheduler's message without its part on preemption, and the rule of the pod that it means.
-fn explained(message: &str, spec: &PodSpec, has_lost_nodes: bool, lang: Lang) -> String {
+/// Strips the preemption part from the scheduler's message and appends the relevant pod constraint.
+fn explain_scheduling_failure(
+    message: &str,
+    spec: &PodSpec,
+    has_lost_nodes: bool,
+    lang: Lang,
+) -> String {
     let short = message.split(" preemption:").next().unwrap_or(message);
     let short = short.split(" no new claims to deallocate").next().unwrap_or(short);
     let mut parts = vec![bounded(short.trim_end_matches(['.', ',']))];
-    let needs = node_requirements(spec);
-    if short.contains("node affinity/selector") && !needs.is_empty() {
-        parts.push(say!(lang, Finding::NeedsLabels, labels = needs.join(", ")));
+    let required = node_requirements(spec);
+    if short.contains("node affinity/selector") && !required.is_empty() {
+        parts.push(localize!(lang, Finding::NeedsLabels, labels = required.join(", ")));
     }
     if let Some((_, key)) =
-        hard_spread_rules(spec).first().filter(|_| short.contains("topology spread"))
+        hard_spread_constraints(spec).first().filter(|_| short.contains("topology spread"))
     {
         let text = if has_lost_nodes { Finding::SpreadCountsLost } else { Finding::Spread };
-        parts.push(say!(lang, text, key = key));
+        parts.push(localize!(lang, text, key = key));
     }
-    parts.extend(short.contains(UNBOUND_CLAIM).then(|| say!(lang, Finding::NoVolume)));
+    parts.extend(short.contains(UNBOUND_CLAIM).then(|| localize!(lang, Finding::NoVolume)));
     parts.join("; ")
 }
 
 fn node_requirements(spec: &PodSpec) -> Vec<String> {
-    let mut all: Vec<String> =
+    let mut requirements: Vec<String> =
         spec.node_selector.iter().map(|(key, value)| format!("{key}={value}")).collect();
     let affinity = serde_json::to_value(&spec.affinity).unwrap_or_default();
     let required = &affinity["nodeAffinity"]["requiredDuringSchedulingIgnoredDuringExecution"];
-    for own in required["nodeSelectorTerms"][0]["matchExpressions"].as_array().into_iter().flatten()
+    for expr in
+        required["nodeSelectorTerms"][0]["matchExpressions"].as_array().into_iter().flatten()
     {
         let text = |value: &serde_json::Value| value.as_str().unwrap_or_default().to_owned();
         let values: Vec<String> =
-            own["values"].as_array().into_iter().flatten().map(text).collect();
-        let words = [text(&own["key"]), text(&own["operator"]), values.join("|")];
-        all.push(words.join(" ").trim_end().to_owned());
+            expr["values"].as_array().into_iter().flatten().map(text).collect();
+        let parts = [text(&expr["key"]), text(&expr["operator"]), values.join("|")];
+        requirements.push(parts.join(" ").trim_end().to_owned());
     }
-    all
+    requirements
 }
 
-/// The places and topology keys of the spread constraints that keep a pod Pending.
-pub(super) fn hard_spread_rules(spec: &PodSpec) -> Vec<(usize, String)> {
+/// The indices and topology keys of the spread constraints that can keep a pod Pending.
+pub(super) fn hard_spread_constraints(spec: &PodSpec) -> Vec<(usize, String)> {
     let rules = spec.topology_spread_constraints.iter();
-    let rules = rules.map(|own| serde_json::to_value(own).unwrap_or_default()).enumerate();
-    let hard = rules.filter(|(_, own)| own["whenUnsatisfiable"] != "ScheduleAnyway");
-    hard.map(|(place, own)| (place, own["topologyKey"].as_str().unwrap_or_default().to_owned()))
+    let rules = rules.map(|rule| serde_json::to_value(rule).unwrap_or_default()).enumerate();
+    let hard = rules.filter(|(_, rule)| rule["whenUnsatisfiable"] != "ScheduleAnyway");
+    hard.map(|(index, rule)| (index, rule["topologyKey"].as_str().unwrap_or_default().to_owned()))
         .collect()
 }
 
 /// Why the controller of a workload could not create a pod, and since when.
-fn refusal(trial: &Trial, (kind, key): &Owner) -> Option<(Option<SimTime>, Str)> {
+fn pod_creation_failure(
+    trial: &AskTrial,
+    (kind, key): &WorkloadId,
+) -> Option<(Option<SimTime>, Str)> {
     let model = trial.model();
     let object = model.get(*kind, key)?;
-    let is_own = |event: &&Arc<Event>| {
-        let maker = model.get(event.involved_object.kind, &event.involved_object.key());
-        let above = maker.and_then(|own| own.meta().controller()).map(|own| own.uid);
+    let is_relevant = |event: &&Arc<Event>| {
+        let creator = model.get(event.involved_object.kind, &event.involved_object.key());
+        let owner_uid =
+            creator.and_then(|object| object.meta().controller()).map(|owner| owner.uid);
         let uid = object.meta().uid;
-        event.reason == "FailedCreate" && (event.involved_object.uid == uid || above == Some(uid))
+        event.reason == "FailedCreate"
+            && (event.involved_object.uid == uid || owner_uid == Some(uid))
     };
     let events = model.in_namespace(Kind::Event, &key.namespace).filter_map(Event::of);
-    let events: Vec<&Arc<Event>> = events.filter(is_own).collect();
-    let times = events.iter().filter_map(|own| own.first_timestamp).map(|at| at.0);
-    let since = times.filter(|at| *at >= trial.begins).min();
+    let events: Vec<&Arc<Event>> = events.filter(is_relevant).collect();
+    let times = events.iter().filter_map(|event| event.first_timestamp).map(|at| at.0);
+    let since = times.filter(|at| *at >= trial.start).min();
     if [Kind::Deployment, Kind::ReplicaSet, Kind::ReplicationController].contains(kind) {
         // The condition is removed once the pods can be created; an Event stays.
         return Some((since, object.conditions()?.get("ReplicaFailure")?.message.clone()));
     }
-    let newest = events.iter().max_by_key(|own| own.last_timestamp)?;
+    let newest = events.iter().max_by_key(|event| event.last_timestamp)?;
     let pods =
         model.pods_of(*kind, key).into_iter().filter_map(|pod| pod.metadata.creation_timestamp);
     (pods.max() <= newest.last_timestamp).then(|| (since, newest.message.clone()))

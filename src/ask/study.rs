@@ -20,29 +20,28 @@ use crate::texts::Lang;
 use crate::texts::ask::{Assuming, Command, Finding};
 use crate::texts::cli::Talk;
 
-use super::answer::Assumed;
-use super::script::{Script, Step, Words, node_group, quoted};
-use super::survey::{self, Workload, is_control_plane, zone_of};
-use super::trial::Trial;
-use super::watch::Watch;
-use super::{duration, listed, say, shortage};
+use super::answer::AnswerAssumption;
+use super::script::{ScenarioScript, ScriptAction, ScriptStep, node_group, quote};
+use super::survey::{self, SurveyedWorkload, is_control_plane, zone_of};
+use super::trial::AskTrial;
+use super::watch::WorkloadWatch;
+use super::{format_duration, format_names, localize, shortage};
 
 /// The name of a generated scenario in messages.
 const SCENARIO: &str = "ask.ron";
-/// A dump is played at least so long before an experiment, so that every controller has acted once; and
-/// so much longer at most, while pods are starting.
+/// The minimum time that a dump runs before an experiment, so that every controller acts once, and the
+/// maximum extra time to wait for starting pods.
 const WARM_UP: (Span, Span) = (Span::secs(18), Span::mins(1));
-/// From the order of a node until its kubelet starts, as in scenarios.
-const BOOT: Span = Span::secs(90);
-/// Up to so many pods, several seeds are played by default.
-const SMALL_CLUSTER: usize = 500;
+/// The time from provisioning a node until its kubelet starts, as in scenarios.
+const NODE_BOOT_TIME: Span = Span::secs(90);
+/// Clusters with at most this many pods run several seeds by default.
+const SMALL_CLUSTER_PODS: usize = 500;
 
-/// What the command line says besides the question.
 #[derive(Clone, Debug, Default)]
-pub struct Options {
+pub struct AskOptions {
     pub lang: Lang,
     pub selector: Option<Selector>,
-    pub is_whole_report: bool,
+    pub is_full_report: bool,
     pub in_place: bool,
     pub force: bool,
     pub node_time: Option<Span>,
@@ -58,41 +57,40 @@ pub struct Options {
     pub settings: Vec<String>,
 }
 
-/// Why there is no answer.
+/// The reason why a question cannot be answered.
 #[derive(Clone, Debug)]
-pub enum Refusal {
-    /// The question names what the dump does not have.
+pub enum AskError {
+    /// The question refers to something that is not in the dump.
     Usage(String),
     /// The question does not apply to this cluster.
-    Moot(String),
-    /// A text has errors.
+    NotApplicable(String),
+    /// An input file has errors.
     Invalid(Vec<Diagnostic>, Files),
     /// The cluster cannot be simulated.
-    Unplayable(String),
+    CannotSimulate(String),
 }
 
-/// News for a progress bar.
 #[derive(Clone, Copy, Debug)]
-pub enum Progress {
-    /// So many more runs will be played.
+pub enum AskProgress {
+    /// This many more runs were scheduled.
     Planned(u64),
-    Played,
+    RunFinished,
 }
 
-/// The texts besides the dump.
+/// The input files other than the dump.
 #[derive(Clone, Debug, Default)]
-pub struct Inputs {
+pub struct AskInputs {
     pub texts: OrderedMap<String, String>,
     /// The names of the manifests of `fits`.
     pub manifests: Vec<String>,
-    /// The names of entries for the catalogue of programs.
+    /// The names of the program catalog files.
     pub catalog: Vec<String>,
 }
 
 /// The inputs with one generated scenario.
-struct WithScenario<'s>(&'s Inputs, String);
+struct GeneratedSources<'s>(&'s AskInputs, String);
 
-impl Sources for WithScenario<'_> {
+impl Sources for GeneratedSources<'_> {
     fn read(&self, name: &str) -> Result<String, ReadError> {
         let text = if name == SCENARIO { Some(&self.1) } else { self.0.texts.get(name) };
         text.cloned().ok_or(ReadError::NotFound)
@@ -103,44 +101,44 @@ impl Sources for WithScenario<'_> {
     }
 }
 
-/// A dump that questions are asked of.
+/// A loaded dump with the state needed to answer questions about it.
 pub struct Study {
     dump: LoadedDump,
-    pub(super) inputs: Inputs,
-    pub(super) options: Options,
+    pub(super) inputs: AskInputs,
+    pub(super) options: AskOptions,
     pub(super) lang: Lang,
-    pub(super) progress: Box<dyn Fn(Progress) + Send + Sync>,
-    /// What every scenario begins with, and its plan.
-    pub(super) base: Script,
+    pub(super) progress: Box<dyn Fn(AskProgress) + Send + Sync>,
+    /// The script that every scenario starts from.
+    pub(super) base: ScenarioScript,
     base_plan: OnceLock<Arc<Plan>>,
-    /// By seed, from 1.
-    settled: Vec<OnceLock<Result<Trial, Refusal>>>,
+    /// The settled run of each seed, starting with seed 1.
+    settled: Vec<OnceLock<Result<AskTrial, AskError>>>,
 }
 
 impl Study {
-    /// The most seeds of one question.
-    pub const SEEDS_MAX: u64 = 100;
+    /// The maximum number of seeds for one question.
+    pub const MAX_SEEDS: u64 = 100;
 
-    /// Settles the dump.
+    /// Runs the dump until it has settled.
     pub fn new(
         dump: LoadedDump,
-        inputs: Inputs,
-        options: Options,
-        progress: Box<dyn Fn(Progress) + Send + Sync>,
-    ) -> Result<Study, Refusal> {
+        inputs: AskInputs,
+        options: AskOptions,
+        progress: Box<dyn Fn(AskProgress) + Send + Sync>,
+    ) -> Result<Study, AskError> {
         let (lang, base_plan) = (options.lang, OnceLock::new());
-        let settled = (0..Study::SEEDS_MAX).map(|_| OnceLock::new()).collect();
+        let settled = (0..Study::MAX_SEEDS).map(|_| OnceLock::new()).collect();
         let base = base_script(dump.snapshot(), &options);
         let mut study = Study { dump, inputs, options, lang, progress, base, base_plan, settled };
         if !study.options.settings.is_empty() {
-            // As options, so that an error points at the command line.
+            // Load the settings as overrides, so that an error points at the command line.
             let settings = study.options.settings.clone();
             study.load(&study.base, &Overrides { settings, ..Overrides::default() })?;
         }
-        let settings = study.options.settings.iter().filter_map(|own| own.split_once('='));
+        let settings = study.options.settings.iter().filter_map(|setting| setting.split_once('='));
         study.base.settings = settings.map(|(name, value)| (name.into(), value.into())).collect();
         study.base_plan = OnceLock::from(study.plan(&study.base)?);
-        study.settled(1)?;
+        study.settled_trial(1)?;
         Ok(study)
     }
 
@@ -159,214 +157,244 @@ impl Study {
 
     /// How many objects of a kind the dump has.
     pub fn count(&self, kind: Kind) -> usize {
-        self.snapshot().objects.iter().filter(|own| own.kind() == kind).count()
+        self.snapshot().objects.iter().filter(|object| object.kind() == kind).count()
     }
 
-    /// The dump's nodes.
     pub(super) fn nodes(&self) -> impl Iterator<Item = &Arc<Node>> {
         self.snapshot().objects.iter().filter_map(Node::of)
     }
 
-    /// The nodes that pods of the dump run on, and that are not in it.
+    /// The nodes that pods refer to but that are missing from the dump.
     fn missing_nodes(&self) -> OrderedSet<&Str> {
-        let known: OrderedSet<&Str> = self.nodes().map(|node| &node.metadata.name).collect();
+        let present: OrderedSet<&Str> = self.nodes().map(|node| &node.metadata.name).collect();
         let pods = self.snapshot().objects.iter().filter_map(Pod::of);
         let names = pods.filter(|pod| !pod.is_terminal()).map(|pod| &pod.spec.node_name);
-        names.filter(|name| !name.is_empty() && !known.contains(name)).collect()
+        names.filter(|name| !name.is_empty() && !present.contains(name)).collect()
     }
 
-    /// How many seeds a question plays that would play `usual` on a small cluster.
-    pub(super) fn seeds(&self, usual: u64) -> u64 {
-        let is_small = self.count(Kind::Pod) <= SMALL_CLUSTER;
-        self.options.seeds.unwrap_or(if is_small { usual } else { 1 })
+    /// The number of seeds to run: `--seeds` if set, otherwise `default` for a small cluster and 1 for a
+    /// large one.
+    pub(super) fn seed_count(&self, default: u64) -> u64 {
+        let is_small = self.count(Kind::Pod) <= SMALL_CLUSTER_PODS;
+        self.options.seeds.unwrap_or(if is_small { default } else { 1 })
     }
 
     pub(super) fn ignores(&self, key: &ObjectKey) -> bool {
-        let mut names = self.options.ignore.iter().filter_map(|own| own.split_once('/'));
-        names.any(|(home, name)| key.namespace == home && (name == "*" || key.name == name))
+        let mut names = self.options.ignore.iter().filter_map(|pattern| pattern.split_once('/'));
+        names.any(|(namespace, name)| {
+            key.namespace == namespace && (name == "*" || key.name == name)
+        })
     }
 
-    fn load(&self, script: &Script, overrides: &Overrides) -> Result<Arc<Plan>, Refusal> {
-        let sources = WithScenario(&self.inputs, script.text(self.dump.names(), &str::to_owned));
+    fn load(&self, script: &ScenarioScript, overrides: &Overrides) -> Result<Arc<Plan>, AskError> {
+        let sources =
+            GeneratedSources(&self.inputs, script.to_ron(self.dump.names(), &str::to_owned));
         let mut loaded = self.dump.scenario(SCENARIO, overrides, &sources);
         if loaded.value.is_none() {
             loaded.hide_values(&self.inputs.manifests);
             point_at_manifests(&mut loaded, &self.inputs.manifests);
         }
-        loaded.value.map(Arc::new).ok_or(Refusal::Invalid(loaded.diagnostics, loaded.files))
+        loaded.value.map(Arc::new).ok_or(AskError::Invalid(loaded.diagnostics, loaded.files))
     }
 
-    pub(super) fn plan(&self, script: &Script) -> Result<Arc<Plan>, Refusal> {
+    pub(super) fn plan(&self, script: &ScenarioScript) -> Result<Arc<Plan>, AskError> {
         self.load(script, &Overrides::default())
     }
 
-    pub(super) fn action(&self, words: &str) -> Result<UserAction, Refusal> {
-        let sources = WithScenario(&self.inputs, String::new());
-        let read = action_with_objects(words, SCENARIO, &sources, self.lang);
-        let (action, objects) = read.map_err(Refusal::Unplayable)?;
-        Ok(UserAction { words: words.to_owned(), action, objects })
+    pub(super) fn parse_action(&self, source: &str) -> Result<UserAction, AskError> {
+        let sources = GeneratedSources(&self.inputs, String::new());
+        let parsed = action_with_objects(source, SCENARIO, &sources, self.lang);
+        let (action, objects) = parsed.map_err(AskError::CannotSimulate)?;
+        Ok(UserAction { words: source.to_owned(), action, objects })
     }
 
-    /// The dump, left alone until it has settled.
-    pub(super) fn settled(&self, seed: u64) -> Result<&Trial, Refusal> {
-        let place =
-            usize::try_from(seed.saturating_sub(1)).ok().and_then(|it| self.settled.get(it));
-        let (Some(place), Some(plan)) = (place, self.base_plan.get()) else {
-            return Err(Refusal::Unplayable(format!("seed {seed}")));
+    /// The run of the unmodified dump, after it has settled.
+    pub(super) fn settled_trial(&self, seed: u64) -> Result<&AskTrial, AskError> {
+        let cell =
+            usize::try_from(seed.saturating_sub(1)).ok().and_then(|index| self.settled.get(index));
+        let (Some(cell), Some(plan)) = (cell, self.base_plan.get()) else {
+            return Err(AskError::CannotSimulate(format!("seed {seed}")));
         };
-        let start = || self.start(plan.clone(), Script { seed, ..self.base.clone() }, None);
-        place.get_or_init(start).as_ref().map_err(Refusal::clone)
+        let start = || self.start(plan.clone(), ScenarioScript { seed, ..self.base.clone() }, None);
+        cell.get_or_init(start).as_ref().map_err(AskError::clone)
     }
 
-    /// A settled run of this script: a fork if its setup is the usual one.
-    pub(super) fn fork(&self, script: Script) -> Result<Trial, Refusal> {
+    /// Returns a settled run of `script`, forked from the base run if the setup is the same.
+    pub(super) fn fork(&self, script: ScenarioScript) -> Result<AskTrial, AskError> {
         if script.setup == self.base.setup {
-            return Ok(Trial { script: script.clone(), ..self.settled(script.seed)?.clone() });
+            return Ok(AskTrial {
+                script: script.clone(),
+                ..self.settled_trial(script.seed)?.clone()
+            });
         }
-        self.start(self.plan(&script)?, script, Some(self.settled(1)?))
+        self.start(self.plan(&script)?, script, Some(self.settled_trial(1)?))
     }
 
     fn start(
         &self,
         plan: Arc<Plan>,
-        script: Script,
-        like: Option<&Trial>,
-    ) -> Result<Trial, Refusal> {
+        script: ScenarioScript,
+        baseline: Option<&AskTrial>,
+    ) -> Result<AskTrial, AskError> {
         let run = Run::new(plan, lab::Options { seed: Some(script.seed), observe: true });
-        let mut run = run
-            .map_err(|why| Refusal::Unplayable(say!(self.lang, Talk::CannotBuild, reason = why)))?;
+        let mut run = run.map_err(|error| {
+            AskError::CannotSimulate(localize!(self.lang, Talk::CannotBuild, reason = error))
+        })?;
         run.skip_inspection();
         let dead = self.nodes().filter(|node| !survey::is_ready(node));
-        let mut watch = Watch::default();
-        watch.dead = dead.map(|node| node.metadata.name.clone()).collect();
-        watch.dead.extend(self.missing_nodes().into_iter().cloned());
+        let mut watch = WorkloadWatch::default();
+        watch.dead_nodes = dead.map(|node| node.metadata.name.clone()).collect();
+        watch.dead_nodes.extend(self.missing_nodes().into_iter().cloned());
         watch.start_time = self.options.start_time.unwrap_or(Span::ZERO);
-        watch.nodes_may_come = !script.setup.autoscaled.is_empty();
+        watch.has_node_autoscaler = !script.setup.autoscaled.is_empty();
         let (survey, subjects) = (Arc::default(), Vec::new());
-        let mut trial = Trial { run, script, watch, survey, begins: SimTime::ZERO, subjects };
+        let mut trial = AskTrial { run, script, watch, survey, start: SimTime::ZERO, subjects };
         trial.wait(WARM_UP.0);
-        if let Some(seen) = trial.run.seen() {
-            trial.watch.restart(trial.run.now(), &seen.model);
+        if let Some(observation) = trial.run.seen() {
+            trial.watch.reset(trial.run.now(), &observation.model);
         }
         trial.settle((Span::ZERO, WARM_UP.1), &mut |_| false);
-        trial.get_ready(self, like.map(|own| own.survey.as_ref()));
+        trial.prepare(self, baseline.map(|trial| trial.survey.as_ref()));
         Ok(trial)
     }
 
-    /// The workload called `namespace/name` or `kind/namespace/name`, among these kinds, if it serves.
-    pub(super) fn workload(&self, name: &str, kinds: &[Kind]) -> Result<&Workload, Refusal> {
-        let all = self.settled(1)?.survey.workloads.values();
-        let all: Vec<&Workload> = all.filter(|own| kinds.contains(&own.owner.0)).collect();
-        let full =
-            |own: &Workload| format!("{}/{}", own.owner.0.name().to_lowercase(), own.owner.1);
-        let is_it = |own: &&Workload| own.owner.1.to_string() == name || full(own) == name;
-        let found: Vec<&Workload> = all.iter().copied().filter(is_it).collect();
-        if let [one] = found.as_slice() {
-            // New pods would not inherit what keeps these from running, and so look like a cure.
-            if one.serving.is_empty() {
-                return Err(Refusal::Moot(say!(
+    /// Finds a serving workload of one of `kinds` by `namespace/name` or `kind/namespace/name`.
+    pub(super) fn find_workload(
+        &self,
+        name: &str,
+        kinds: &[Kind],
+    ) -> Result<&SurveyedWorkload, AskError> {
+        let workloads = self.settled_trial(1)?.survey.workloads.values();
+        let workloads: Vec<&SurveyedWorkload> =
+            workloads.filter(|workload| kinds.contains(&workload.owner.0)).collect();
+        let full_name = |workload: &SurveyedWorkload| {
+            format!("{}/{}", workload.owner.0.name().to_lowercase(), workload.owner.1)
+        };
+        let is_match = |workload: &&SurveyedWorkload| {
+            workload.owner.1.to_string() == name || full_name(workload) == name
+        };
+        let matches: Vec<&SurveyedWorkload> = workloads.iter().copied().filter(is_match).collect();
+        if let [workload] = matches.as_slice() {
+            // New pods would not inherit the cause of the failure, so they would look like a fix.
+            if workload.serving.is_empty() {
+                return Err(AskError::NotApplicable(localize!(
                     self.lang,
                     Command::AlreadyDown,
-                    object = one.name()
+                    object = workload.name()
                 )));
             }
-            return Ok(one);
+            return Ok(workload);
         }
-        if !found.is_empty() {
-            let names = listed(found.into_iter().map(full), self.lang);
-            return Err(Refusal::Usage(say!(
+        if !matches.is_empty() {
+            let names = format_names(matches.into_iter().map(full_name), self.lang);
+            return Err(AskError::Usage(localize!(
                 self.lang,
                 Command::Ambiguous,
                 name = name,
                 names = names
             )));
         }
-        let what = kinds.iter().map(|kind| kind.name()).collect::<Vec<_>>().join(", ");
-        let text = say!(self.lang, Command::NoWorkload, name = name, kinds = what);
-        Err(self.unknown(text, name, all.iter().map(|own| own.owner.1.to_string()).collect()))
+        let kind_names = kinds.iter().map(|kind| kind.name()).collect::<Vec<_>>().join(", ");
+        let text = localize!(self.lang, Command::NoWorkload, name = name, kinds = kind_names);
+        Err(self.unknown_name_error(
+            text,
+            name,
+            workloads.iter().map(|workload| workload.owner.1.to_string()).collect(),
+        ))
     }
 
-    /// A usage error, with the known names that are near the given one.
-    pub(super) fn unknown(&self, text: String, given: &str, known: Vec<String>) -> Refusal {
-        let mut near = nearest(given, known.iter().map(String::as_str));
-        near.extend(known.iter().filter(|own| own.ends_with(&format!("/{given}"))).cloned());
-        let near: OrderedSet<String> =
-            if near.is_empty() { known } else { near }.into_iter().collect();
-        let hint = say!(self.lang, Talk::DidYouMean, names = listed(&near, self.lang));
-        Refusal::Usage(if near.is_empty() { text } else { format!("{text}\n  {hint}") })
+    /// Builds a usage error that suggests similar names.
+    pub(super) fn unknown_name_error(
+        &self,
+        text: String,
+        input: &str,
+        candidates: Vec<String>,
+    ) -> AskError {
+        let mut similar = nearest(input, candidates.iter().map(String::as_str));
+        similar
+            .extend(candidates.iter().filter(|name| name.ends_with(&format!("/{input}"))).cloned());
+        let similar: OrderedSet<String> =
+            if similar.is_empty() { candidates } else { similar }.into_iter().collect();
+        let hint =
+            localize!(self.lang, Talk::DidYouMean, names = format_names(&similar, self.lang));
+        AskError::Usage(if similar.is_empty() { text } else { format!("{text}\n  {hint}") })
     }
 
-    /// What was wrong before any experiment: the object, and what.
-    pub fn already_broken(&self) -> Vec<(String, String)> {
-        let (lang, Ok(trial)) = (self.lang, self.settled(1)) else { return Vec::new() };
-        let mut found = Vec::new();
+    /// The problems that exist before any experiment, as pairs of object and description.
+    pub fn existing_problems(&self) -> Vec<(String, String)> {
+        let (lang, Ok(trial)) = (self.lang, self.settled_trial(1)) else { return Vec::new() };
+        let mut problems = Vec::new();
         for node in self.nodes() {
             let name = format!("node/{}", node.metadata.name);
             if !survey::is_ready(node) {
-                found.push((name, say!(lang, Finding::NodeNotReady)));
+                problems.push((name, localize!(lang, Finding::NodeNotReady)));
             } else if node.spec.unschedulable || is_under_pressure(node) {
-                found.push((name, say!(lang, Finding::NodeClosed)));
+                problems.push((name, localize!(lang, Finding::NodeClosed)));
             }
         }
         let missing = self.missing_nodes().into_iter();
-        found
-            .extend(missing.map(|name| (format!("node/{name}"), say!(lang, Finding::NodeMissing))));
-        for own in trial.survey.workloads.values() {
-            let Some(ready) = own.impaired else { continue };
-            let text = say!(lang, Finding::ReadyOf, ready = ready, wanted = own.wanted);
-            let why = shortage::of(trial, own, lang).map(|it| format!(": {}", it.text));
-            found.push((own.name(), text + &why.unwrap_or_default()));
+        problems.extend(
+            missing.map(|name| (format!("node/{name}"), localize!(lang, Finding::NodeMissing))),
+        );
+        for workload in trial.survey.workloads.values() {
+            let Some(ready) = workload.impaired else { continue };
+            let text = localize!(lang, Finding::ReadyOf, ready = ready, wanted = workload.desired);
+            let reason = shortage::diagnose(trial, workload, lang)
+                .map(|shortage| format!(": {}", shortage.text));
+            problems.push((workload.name(), text + &reason.unwrap_or_default()));
         }
         let budgets = trial.model().of::<PodDisruptionBudget>();
-        for own in
-            budgets.filter(|it| it.status.disruptions_allowed == 0 && it.status.current_healthy > 0)
+        for budget in budgets
+            .filter(|pdb| pdb.status.disruptions_allowed == 0 && pdb.status.current_healthy > 0)
         {
-            let name = survey::name(&(Kind::PodDisruptionBudget, own.metadata.key()));
-            found.push((name, say!(lang, Finding::BudgetClosed)));
+            let name = survey::workload_name(&(Kind::PodDisruptionBudget, budget.metadata.key()));
+            problems.push((name, localize!(lang, Finding::BudgetClosed)));
         }
-        found
+        problems
     }
 
-    /// What every answer takes for granted.
-    pub(super) fn assumptions(&self) -> Vec<Assumed> {
+    /// The assumptions that all answers share.
+    pub(super) fn assumptions(&self) -> Vec<AnswerAssumption> {
         let (lang, options) = (self.lang, &self.options);
         let start = match options.start_time {
-            Some(span) => say!(lang, Assuming::StartsIn, time = duration(span, lang)),
-            None => say!(lang, Assuming::StartsAtOnce),
+            Some(span) => localize!(lang, Assuming::StartsIn, time = format_duration(span, lang)),
+            None => localize!(lang, Assuming::StartsAtOnce),
         };
-        let boot = duration(options.node_time.unwrap_or(BOOT), lang);
+        let boot = format_duration(options.node_time.unwrap_or(NODE_BOOT_TIME), lang);
         let nodes = match options.autoscale {
-            Some(count) => say!(lang, Assuming::Autoscaled, count = count, time = boot),
-            None => say!(lang, Assuming::NoNewNodes),
+            Some(count) => localize!(lang, Assuming::Autoscaled, count = count, time = boot),
+            None => localize!(lang, Assuming::NoNewNodes),
         };
-        let mut judged = say!(lang, Assuming::Judged);
+        let mut scope = localize!(lang, Assuming::Judged);
         if !options.ignore.is_empty() {
-            let names = listed(&options.ignore, lang);
-            judged = format!("{judged} {}", say!(lang, Assuming::Ignored, names = names));
+            let names = format_names(&options.ignore, lang);
+            scope = format!("{scope} {}", localize!(lang, Assuming::Ignored, names = names));
         }
         let version = self.base_plan.get().map(|plan| plan.cluster.kubernetes.to_string());
-        let mut flags = say!(lang, Assuming::Defaults, version = version.unwrap_or_default());
+        let mut flags = localize!(lang, Assuming::Defaults, version = version.unwrap_or_default());
         if !options.settings.is_empty() {
-            let names = listed(&options.settings, lang);
-            flags = format!("{flags} {}", say!(lang, Assuming::Changed, names = names));
+            let names = format_names(&options.settings, lang);
+            flags = format!("{flags} {}", localize!(lang, Assuming::Changed, names = names));
         }
-        let all = [
-            (judged, "--ignore"),
+        let entries = [
+            (scope, "--ignore"),
             (start, "--start-time"),
             (nodes, "--autoscale"),
             (flags, "--set"),
         ];
-        all.into_iter().map(|(text, flag)| Assumed::new(text, flag)).collect()
+        entries.into_iter().map(|(text, flag)| AnswerAssumption::new(text, flag)).collect()
     }
 }
 
-/// An error about a whole file lies where the generated scenario names it, which the user has never seen.
+/// Relocates file-level errors from the generated scenario, which the user never sees, to the manifest.
 fn point_at_manifests(loaded: &mut Loaded<Plan>, manifests: &[String]) {
-    for found in &mut loaded.diagnostics {
-        let is_ours = loaded.files.get(found.place.file).is_some_and(|own| own.name == SCENARIO);
-        let is_named = |name: &&String| found.args.contains(&("file", name.as_str().into()));
-        if let Some(name) = manifests.iter().find(is_named).filter(|_| is_ours) {
-            found.place = Place { file: loaded.files.add(name.as_str(), ""), ..Place::default() };
+    for diagnostic in &mut loaded.diagnostics {
+        let is_generated =
+            loaded.files.get(diagnostic.place.file).is_some_and(|file| file.name == SCENARIO);
+        let is_named = |name: &&String| diagnostic.args.contains(&("file", name.as_str().into()));
+        if let Some(name) = manifests.iter().find(is_named).filter(|_| is_generated) {
+            diagnostic.place =
+                Place { file: loaded.files.add(name.as_str(), ""), ..Place::default() };
         }
     }
 }
@@ -374,18 +402,19 @@ fn point_at_manifests(loaded: &mut Loaded<Plan>, manifests: &[String]) {
 fn is_under_pressure(node: &Node) -> bool {
     let taints = node.spec.taints.iter();
     taints
-        .filter(|own| super::capacity::is_transient(own))
-        .any(|own| own.key.ends_with("-pressure"))
+        .filter(|taint| super::capacity::is_transient(taint))
+        .any(|taint| taint.key.ends_with("-pressure"))
 }
 
-/// The options as parts of a scenario. A simulated kubelet would report its node healthy, so the nodes that
-/// are not are kept from taking pods.
-fn base_script(snapshot: &Snapshot, options: &Options) -> Script {
-    let mut script = Script { title: "prova ask".to_owned(), seed: 1, ..Script::default() };
+/// Builds the base scenario from the options. A simulated kubelet would report its node as healthy, so
+/// unhealthy nodes are crashed or cordoned.
+fn base_script(snapshot: &Snapshot, options: &AskOptions) -> ScenarioScript {
+    let mut script =
+        ScenarioScript { title: "prova ask".to_owned(), seed: 1, ..ScenarioScript::default() };
     let nodes = || snapshot.objects.iter().filter_map(Node::of);
     for node in nodes() {
-        let name = quoted(&node.metadata.name);
-        let (at, words) = match node.status.conditions.status(&READY) {
+        let name = quote(&node.metadata.name);
+        let (at, source) = match node.status.conditions.status(&READY) {
             Some(ConditionStatus::False) => {
                 (SimTime::ZERO + Span::millis(1), format!("crash(node({name}))"))
             }
@@ -394,28 +423,30 @@ fn base_script(snapshot: &Snapshot, options: &Options) -> Script {
             }
             Some(ConditionStatus::True | ConditionStatus::Unknown) | None => continue,
         };
-        let note = say!(options.lang, Finding::UnwellInDump);
-        script.steps.push(Step { at, action: Words::Plain(words), note });
+        let note = localize!(options.lang, Finding::UnwellInDump);
+        script.steps.push(ScriptStep { at, action: ScriptAction::Plain(source), note });
     }
     script.steps.sort_by_key(|step| step.at);
     if let Some(span) = options.start_time {
         let specs = snapshot.objects.iter().filter_map(Object::pod_spec);
-        let images: OrderedSet<&Str> =
-            specs.flat_map(|spec| spec.containers.iter()).map(|own| &own.image).collect();
-        let entry = |image: &&Str| format!("{}: (ready: \"{span}\")", quoted(image));
+        let images: OrderedSet<&Str> = specs
+            .flat_map(|spec| spec.containers.iter())
+            .map(|container| &container.image)
+            .collect();
+        let entry = |image: &&Str| format!("{}: (ready: \"{span}\")", quote(image));
         script.setup.images = images.iter().map(entry).collect();
     }
-    let Some(most) = options.autoscale else { return script };
-    let mut likes: OrderedMap<Option<Str>, &Arc<Node>> = OrderedMap::new();
+    let Some(max) = options.autoscale else { return script };
+    let mut templates: OrderedMap<Option<Str>, &Arc<Node>> = OrderedMap::new();
     let mut workers: Vec<&Arc<Node>> = nodes().filter(|node| !is_control_plane(node)).collect();
     workers.sort_by_key(|node| node.spec.taints.len());
     for node in workers {
-        likes.entry(zone_of(node).cloned()).or_insert(node);
+        templates.entry(zone_of(node).cloned()).or_insert(node);
     }
-    let boot = options.node_time.unwrap_or(BOOT);
-    let size = format!("autoscale: (min: 0, max: {most}, boot: \"{boot}\")");
-    for (number, (zone, like)) in (1..).zip(likes) {
-        let group = node_group(&format!("autoscaled{number}-n"), like, zone.as_ref(), &size);
+    let boot = options.node_time.unwrap_or(NODE_BOOT_TIME);
+    let size = format!("autoscale: (min: 0, max: {max}, boot: \"{boot}\")");
+    for (number, (zone, template)) in (1..).zip(templates) {
+        let group = node_group(&format!("autoscaled{number}-n"), template, zone.as_ref(), &size);
         script.setup.autoscaled.push((zone, group));
     }
     script

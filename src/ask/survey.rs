@@ -1,4 +1,4 @@
-//! The workloads of a cluster before an experiment, and which of them it judges.
+//! The workloads of a cluster before an experiment, and which of them are evaluated.
 
 use std::sync::Arc;
 
@@ -10,248 +10,269 @@ use crate::kernel::{OrderedMap, OrderedSet};
 use crate::narration::object_state;
 use crate::observe::Model;
 
-use super::script::reference;
+use super::script::object_ref;
 
-/// The kind and the key of what pods belong to.
-pub(super) type Owner = (Kind, ObjectKey);
+/// The kind and key of the object that owns a workload's pods.
+pub(super) type WorkloadId = (Kind, ObjectKey);
 
 /// Kinds that have a number of replicas.
 pub(super) const SCALABLE: [Kind; 4] =
     [Kind::Deployment, Kind::StatefulSet, Kind::ReplicaSet, Kind::ReplicationController];
-/// Owner references are followed so far.
-const OWNERS_MAX: usize = 4;
+/// The maximum number of owner references to follow.
+const MAX_OWNER_DEPTH: usize = 4;
 
-/// Who replaces the pods of a workload.
+/// Classifies a workload by what replaces its pods.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub(super) enum Class {
+pub(super) enum WorkloadClass {
     /// A controller that keeps a number of replicas.
     Replicated,
     /// A DaemonSet.
     Daemon,
-    /// The kubelet.
+    /// Static pods, which the kubelet manages.
     Static,
-    /// Nobody.
+    /// A pod without a controller.
     Bare,
     /// A controller that is not simulated.
     Operated,
-    /// Its pods are meant to end.
+    /// Pods that run to completion.
     Batch,
 }
 
 #[derive(Clone, Debug)]
-pub(super) struct Workload {
-    pub(super) owner: Owner,
-    pub(super) class: Class,
-    /// Its pods that have not ended.
+pub(super) struct SurveyedWorkload {
+    pub(super) owner: WorkloadId,
+    pub(super) class: WorkloadClass,
+    /// The pods that are not in a terminal phase.
     pub(super) pods: Vec<Arc<Pod>>,
-    /// Those that serve: ready, on a live node, and not about to crash again.
+    /// The pods that are ready, on a live node, and not crash-looping.
     pub(super) serving: Vec<Arc<Pod>>,
-    pub(super) wanted: usize,
-    /// Whether an experiment must keep it serving.
-    pub(super) is_judged: bool,
-    /// How many pods served, if the dump had fewer than it wants.
+    pub(super) desired: usize,
+    /// Whether the workload must keep serving for an experiment to pass.
+    pub(super) is_evaluated: bool,
+    /// The number of serving pods, if the dump had fewer than desired.
     pub(super) impaired: Option<usize>,
 }
 
 #[derive(Clone, Debug, Default)]
-pub(super) struct Survey {
-    pub(super) workloads: OrderedMap<Owner, Workload>,
+pub(super) struct WorkloadSurvey {
+    pub(super) workloads: OrderedMap<WorkloadId, SurveyedWorkload>,
 }
 
-impl Survey {
-    /// The workloads as they stand. Whether one is judged or impaired is taken from `earlier`, so that
-    /// no harm of a proposed change counts as the dump's.
-    pub(super) fn of(
+impl WorkloadSurvey {
+    /// Collects the current workloads. `is_evaluated` and `impaired` are copied from `earlier`, so that
+    /// damage from a proposed change is not attributed to the dump.
+    pub(super) fn from_model(
         model: &Model,
         (snapshot, dead): (&Snapshot, &OrderedSet<Str>),
-        earlier: Option<&Survey>,
-    ) -> Survey {
-        let mut workloads: OrderedMap<Owner, Workload> = OrderedMap::new();
-        let is_sound = |pod: &Pod| is_serving(pod, dead) && !crashes(pod, snapshot);
-        let tops = SCALABLE.into_iter().chain([Kind::DaemonSet]).flat_map(|kind| model.all(kind));
-        for object in tops.filter(|own| is_top(own)) {
+        earlier: Option<&WorkloadSurvey>,
+    ) -> WorkloadSurvey {
+        let mut workloads: OrderedMap<WorkloadId, SurveyedWorkload> = OrderedMap::new();
+        let is_healthy = |pod: &Pod| is_serving(pod, dead) && !is_crash_looping(pod, snapshot);
+        let controllers =
+            SCALABLE.into_iter().chain([Kind::DaemonSet]).flat_map(|kind| model.all(kind));
+        for object in controllers.filter(|object| is_top_level(object)) {
             let is_daemon = object.kind() == Kind::DaemonSet;
-            let class = if is_daemon { Class::Daemon } else { Class::Replicated };
+            let class = if is_daemon { WorkloadClass::Daemon } else { WorkloadClass::Replicated };
             let owner = (object.kind(), object.key());
-            workloads.insert(owner.clone(), Workload::new(owner, class));
+            workloads.insert(owner.clone(), SurveyedWorkload::new(owner, class));
         }
         for pod in model.all(Kind::Pod).filter_map(Pod::of).filter(|pod| !pod.is_terminal()) {
             let (owner, class) = owner_of(pod, model);
-            let own = workloads.entry(owner.clone()).or_insert_with(|| Workload::new(owner, class));
-            own.pods.push(pod.clone());
-            own.serving.extend(is_sound(pod).then(|| pod.clone()));
+            let workload = workloads
+                .entry(owner.clone())
+                .or_insert_with(|| SurveyedWorkload::new(owner, class));
+            workload.pods.push(pod.clone());
+            workload.serving.extend(is_healthy(pod).then(|| pod.clone()));
         }
-        let dumped = snapshot.objects.iter().filter_map(Pod::of).filter(|pod| is_sound(pod));
+        let dumped = snapshot.objects.iter().filter_map(Pod::of).filter(|pod| is_healthy(pod));
         let dumped: OrderedSet<Uid> = dumped.map(|pod| pod.metadata.uid).collect();
-        for own in workloads.values_mut() {
-            let present = own.pods.iter().filter(|pod| !pod.metadata.is_terminating()).count();
-            own.wanted = wanted(&own.owner, model).unwrap_or(present);
-            if let Some(before) = earlier.and_then(|all| all.workloads.get(&own.owner)) {
-                (own.is_judged, own.impaired) = (before.is_judged, before.impaired);
+        for workload in workloads.values_mut() {
+            let present = workload.pods.iter().filter(|pod| !pod.metadata.is_terminating()).count();
+            workload.desired = desired_replicas(&workload.owner, model).unwrap_or(present);
+            if let Some(before) = earlier.and_then(|survey| survey.workloads.get(&workload.owner)) {
+                (workload.is_evaluated, workload.impaired) = (before.is_evaluated, before.impaired);
                 continue;
             }
-            // What served in the dump and does not in the simulation must not drop out silently.
-            let served = own.pods.iter().any(|pod| dumped.contains(&pod.metadata.uid));
-            own.is_judged =
-                own.wanted > 0 && (served || !own.serving.is_empty()) && own.is_a_service(model);
-            let is_short = own.serving.len() < own.wanted && own.class != Class::Batch;
-            own.impaired = is_short.then_some(own.serving.len());
+            // A workload that served in the dump but not in the simulation must still be evaluated.
+            let served = workload.pods.iter().any(|pod| dumped.contains(&pod.metadata.uid));
+            workload.is_evaluated = workload.desired > 0
+                && (served || !workload.serving.is_empty())
+                && workload.must_stay_available(model);
+            let is_degraded =
+                workload.serving.len() < workload.desired && workload.class != WorkloadClass::Batch;
+            workload.impaired = is_degraded.then_some(workload.serving.len());
         }
-        Survey { workloads }
+        WorkloadSurvey { workloads }
     }
 
-    pub(super) fn judged(&self) -> impl Iterator<Item = &Workload> {
-        self.workloads.values().filter(|own| own.is_judged)
+    pub(super) fn evaluated(&self) -> impl Iterator<Item = &SurveyedWorkload> {
+        self.workloads.values().filter(|workload| workload.is_evaluated)
     }
 }
 
-impl Workload {
-    pub(super) fn new(owner: Owner, class: Class) -> Workload {
+impl SurveyedWorkload {
+    pub(super) fn new(owner: WorkloadId, class: WorkloadClass) -> SurveyedWorkload {
         let (pods, serving) = (Vec::new(), Vec::new());
-        Workload { owner, class, pods, serving, wanted: 0, is_judged: false, impaired: None }
+        SurveyedWorkload {
+            owner,
+            class,
+            pods,
+            serving,
+            desired: 0,
+            is_evaluated: false,
+            impaired: None,
+        }
     }
 
-    /// `deployment/shop/web`.
+    /// The display name, such as `deployment/shop/web`.
     pub(super) fn name(&self) -> String {
-        name(&self.owner)
+        workload_name(&self.owner)
     }
 
-    /// Whether its pods stay on their node through a drain.
+    /// Whether the pods stay on their node during a drain.
     pub(super) fn is_bound_to_nodes(&self) -> bool {
-        matches!(self.class, Class::Daemon | Class::Static)
+        matches!(self.class, WorkloadClass::Daemon | WorkloadClass::Static)
     }
 
-    /// Agents of a node are needed only as long as the node, unless clients call them.
-    fn is_a_service(&self, model: &Model) -> bool {
+    /// Node agents are needed only while their node exists, unless a Service exposes them.
+    fn must_stay_available(&self, model: &Model) -> bool {
         let namespace = &self.owner.1.namespace;
         match self.class {
-            Class::Batch => false,
-            Class::Replicated | Class::Bare | Class::Operated => true,
-            Class::Static if *namespace != NS_KUBE_SYSTEM => true,
-            Class::Static | Class::Daemon => {
+            WorkloadClass::Batch => false,
+            WorkloadClass::Replicated | WorkloadClass::Bare | WorkloadClass::Operated => true,
+            WorkloadClass::Static if *namespace != NS_KUBE_SYSTEM => true,
+            WorkloadClass::Static | WorkloadClass::Daemon => {
                 self.services(model).iter().any(|service| !service.spec.is_headless())
             }
         }
     }
 
-    /// The Services that select its pods.
+    /// The Services that select the workload's pods.
     pub(super) fn services<'m>(&self, model: &'m Model) -> Vec<&'m Arc<Service>> {
-        let all =
+        let services =
             model.in_namespace(Kind::Service, &self.owner.1.namespace).filter_map(Service::of);
         let selects = |service: &&Arc<Service>| {
             let selector = &service.spec.selector;
             !selector.is_empty()
                 && self.pods.iter().any(|pod| pod.metadata.labels.contains_all(selector))
         };
-        all.filter(selects).collect()
+        services.filter(selects).collect()
     }
 
-    /// Whether a scenario can name it, and not only its pods.
-    pub(super) fn has_object(&self) -> bool {
-        matches!(self.class, Class::Replicated | Class::Daemon)
+    /// Whether a scenario can refer to the workload itself rather than only to its pods.
+    pub(super) fn has_workload_object(&self) -> bool {
+        matches!(self.class, WorkloadClass::Replicated | WorkloadClass::Daemon)
     }
 
-    /// The predicate that so many of its pods are ready.
-    pub(super) fn ready_pods(&self, count: usize) -> String {
-        let of = reference(self.owner.0, &self.owner.1);
-        format!("pods(of: {of}, ready: true, at_least: {count})")
+    /// Builds the predicate that at least `count` pods are ready.
+    pub(super) fn min_ready_predicate(&self, count: usize) -> String {
+        let owner = object_ref(self.owner.0, &self.owner.1);
+        format!("pods(of: {owner}, ready: true, at_least: {count})")
     }
 
-    /// `all` or `any` of a predicate for each serving pod, which gets the pod's reference.
-    pub(super) fn each_pod(
+    /// Combines one predicate per serving pod with `all` or `any`. `predicate` receives the pod's reference.
+    pub(super) fn combine_pod_predicates(
         &self,
-        word: &str,
+        combinator: &str,
         predicate: impl Fn(String, &Pod) -> String,
     ) -> String {
         let pods = if self.serving.is_empty() { &self.pods } else { &self.serving };
-        let each = pods.iter().map(|pod| predicate(reference(Kind::Pod, &pod.metadata.key()), pod));
-        format!("{word}([{}])", each.collect::<Vec<_>>().join(", "))
+        let parts =
+            pods.iter().map(|pod| predicate(object_ref(Kind::Pod, &pod.metadata.key()), pod));
+        format!("{combinator}([{}])", parts.collect::<Vec<_>>().join(", "))
     }
 
-    /// The predicate that it has a ready pod.
-    pub(super) fn has_a_ready_pod(&self) -> String {
-        if self.has_object() {
-            return self.ready_pods(1);
+    pub(super) fn any_ready_predicate(&self) -> String {
+        if self.has_workload_object() {
+            return self.min_ready_predicate(1);
         }
-        self.each_pod("any", |pod, _| format!("ready({pod})"))
+        self.combine_pod_predicates("any", |pod, _| format!("ready({pod})"))
     }
 
-    /// The predicate that it is as well as it was in the dump.
-    pub(super) fn is_as_before(&self) -> String {
+    /// Builds the predicate that the workload is as healthy as it was in the dump.
+    pub(super) fn recovered_predicate(&self) -> String {
         match self.impaired {
-            _ if !self.has_object() => self.each_pod("all", |pod, _| format!("ready({pod})")),
-            Some(count) => self.ready_pods(count.max(1)),
-            None => format!("ready({})", reference(self.owner.0, &self.owner.1)),
+            _ if !self.has_workload_object() => {
+                self.combine_pod_predicates("all", |pod, _| format!("ready({pod})"))
+            }
+            Some(count) => self.min_ready_predicate(count.max(1)),
+            None => format!("ready({})", object_ref(self.owner.0, &self.owner.1)),
         }
     }
 
-    /// How many pods must serve for that.
-    pub(super) fn needs(&self, model: &Model) -> usize {
-        self.impaired.or_else(|| wanted(&self.owner, model)).unwrap_or(self.wanted)
+    /// The number of serving pods that the workload needs to count as recovered.
+    pub(super) fn required_pods(&self, model: &Model) -> usize {
+        self.impaired.or_else(|| desired_replicas(&self.owner, model)).unwrap_or(self.desired)
     }
 }
 
-/// Static pods of one name on several nodes count as one workload, of the kind Node.
-pub(super) fn name((kind, key): &Owner) -> String {
+/// Static pods with the same name on several nodes count as one workload of kind Node.
+pub(super) fn workload_name((kind, key): &WorkloadId) -> String {
     if *kind == Kind::Node {
         return format!("{}-*", object_state::name(Kind::Pod, key));
     }
     object_state::name(*kind, key)
 }
 
-/// How many pods the object of a workload wants.
-pub(super) fn wanted((kind, key): &Owner, model: &Model) -> Option<usize> {
+pub(super) fn desired_replicas((kind, key): &WorkloadId, model: &Model) -> Option<usize> {
     let object = model.get(*kind, key).filter(|_| !matches!(kind, Kind::Custom(_)))?;
-    let count = object.replicas().or_else(|| object.progress().map(|own| own.wanted))?;
+    let count = object.replicas().or_else(|| object.progress().map(|progress| progress.wanted))?;
     usize::try_from(count).ok()
 }
 
-/// Whether no simulated controller stands above an object.
-fn is_top(object: &Object) -> bool {
-    object.meta().controller().is_none_or(|own| matches!(own.kind, Kind::Custom(_)))
+/// Whether no simulated controller owns the object.
+fn is_top_level(object: &Object) -> bool {
+    object.meta().controller().is_none_or(|owner| matches!(owner.kind, Kind::Custom(_)))
 }
 
-/// The topmost simulated controller of a pod; else its own controller, or the pod itself.
-pub(super) fn owner_of(pod: &Pod, model: &Model) -> (Owner, Class) {
+/// The pod's top-level simulated controller, or else its direct controller, or else the pod itself.
+pub(super) fn owner_of(pod: &Pod, model: &Model) -> (WorkloadId, WorkloadClass) {
     let meta = &pod.metadata;
     let key = |name: &str| ObjectKey::new(meta.namespace.clone(), name);
     let (mut owner, class) = match meta.controller() {
-        None => ((Kind::Pod, meta.key()), Class::Bare),
-        Some(own) if own.kind == Kind::Node => {
-            let name = meta.name.strip_suffix(own.name.as_str()).unwrap_or(&meta.name);
-            ((Kind::Node, key(name.trim_end_matches('-'))), Class::Static)
+        None => ((Kind::Pod, meta.key()), WorkloadClass::Bare),
+        Some(owner) if owner.kind == Kind::Node => {
+            let name = meta.name.strip_suffix(owner.name.as_str()).unwrap_or(&meta.name);
+            ((Kind::Node, key(name.trim_end_matches('-'))), WorkloadClass::Static)
         }
-        Some(own) if own.kind == Kind::DaemonSet => ((own.kind, key(&own.name)), Class::Daemon),
-        Some(own) if SCALABLE.contains(&own.kind) => {
-            ((own.kind, key(&own.name)), Class::Replicated)
+        Some(owner) if owner.kind == Kind::DaemonSet => {
+            ((owner.kind, key(&owner.name)), WorkloadClass::Daemon)
         }
-        Some(own) => ((own.kind, key(&own.name)), Class::Operated),
+        Some(owner) if SCALABLE.contains(&owner.kind) => {
+            ((owner.kind, key(&owner.name)), WorkloadClass::Replicated)
+        }
+        Some(owner) => ((owner.kind, key(&owner.name)), WorkloadClass::Operated),
     };
-    let climbs = if class == Class::Replicated || owner.0 == Kind::Job { OWNERS_MAX } else { 0 };
-    for _ in 0..climbs {
-        let object = model.get(owner.0, &owner.1).filter(|own| !is_top(own));
-        let Some(above) = object.and_then(|own| own.meta().controller()) else { break };
-        owner = (above.kind, key(&above.name));
+    let max_depth = if class == WorkloadClass::Replicated || owner.0 == Kind::Job {
+        MAX_OWNER_DEPTH
+    } else {
+        0
+    };
+    for _ in 0..max_depth {
+        let object = model.get(owner.0, &owner.1).filter(|object| !is_top_level(object));
+        let Some(parent) = object.and_then(|object| object.meta().controller()) else { break };
+        owner = (parent.kind, key(&parent.name));
     }
-    // `kubectl run --restart=Never` makes a bare pod that may well run for ever.
-    let ends = pod.spec.restart_policy != RestartPolicy::Always && class == Class::Operated;
-    (owner, if ends { Class::Batch } else { class })
+    // `kubectl run --restart=Never` creates a bare pod that may run forever.
+    let is_batch =
+        pod.spec.restart_policy != RestartPolicy::Always && class == WorkloadClass::Operated;
+    (owner, if is_batch { WorkloadClass::Batch } else { class })
 }
 
 pub(super) fn is_serving(pod: &Pod, dead: &OrderedSet<Str>) -> bool {
     pod.is_ready() && !pod.metadata.is_terminating() && !dead.contains(&pod.spec.node_name)
 }
 
-/// Whether the dump shows that a program of the pod ends again and again.
-fn crashes(pod: &Pod, snapshot: &Snapshot) -> bool {
-    let uids = [Some(pod.metadata.uid), pod.metadata.controller().map(|own| own.uid)];
+/// Whether the dump shows that one of the pod's containers exits repeatedly.
+fn is_crash_looping(pod: &Pod, snapshot: &Snapshot) -> bool {
+    let uids = [Some(pod.metadata.uid), pod.metadata.controller().map(|owner| owner.uid)];
     uids.into_iter().flatten().any(|uid| {
-        let habit = |name: &Str| snapshot.habits.get(&(uid, name.clone()));
+        let behavior = |name: &Str| snapshot.habits.get(&(uid, name.clone()));
         pod.spec
             .containers
             .iter()
-            .filter_map(|own| habit(&own.name))
-            .any(|it| it.exit_code.is_some())
+            .filter_map(|container| behavior(&container.name))
+            .any(|behavior| behavior.exit_code.is_some())
     })
 }
 
@@ -274,7 +295,7 @@ pub(super) fn is_control_plane(node: &Node) -> bool {
 }
 
 /// A key by which `n2` sorts before `n10`.
-pub(super) fn natural(name: &str) -> (String, usize, String) {
-    let stem = name.trim_end_matches(|letter: char| letter.is_ascii_digit());
+pub(super) fn natural_sort_key(name: &str) -> (String, usize, String) {
+    let stem = name.trim_end_matches(|ch: char| ch.is_ascii_digit());
     (stem.to_owned(), name.len(), name.to_owned())
 }

@@ -1,4 +1,4 @@
-//! A run that an experiment steers, with the scenario that says the same.
+//! A run that an experiment drives, and the scenario that reproduces it.
 
 use std::sync::Arc;
 
@@ -7,124 +7,128 @@ use crate::kernel::{SimTime, Span};
 use crate::lab::{Run, UserAction};
 use crate::observe::{Model, Observation};
 
-use super::script::{Script, Step, Words, quoted, time};
-use super::study::{Refusal, Study};
-use super::survey::{Owner, Survey};
-use super::watch::Watch;
+use super::script::{ScenarioScript, ScriptAction, ScriptStep, quote, time_literal};
+use super::study::{AskError, Study};
+use super::survey::{WorkloadId, WorkloadSurvey};
+use super::watch::WorkloadWatch;
 
-/// The run is looked at, and steps are taken, at whole seconds.
+/// The interval at which the run is checked and steps are taken.
 pub(super) const TICK: Span = Span::secs(1);
-/// With nothing under way, a cluster has settled after so long: more than one round of an autoscaler, and
-/// more than the scheduler's longest back-off.
-pub(super) const QUIET: Span = Span::secs(20);
-/// With something under way, it has after so long: more than the 6 minutes until a volume is detached by
-/// force.
-const SILENCE: Span = Span::mins(7);
-/// The longest wait for one thing.
-pub(super) const PATIENCE: Span = Span::hours(2);
+/// The idle time after which a cluster with no pending work has settled. It exceeds an autoscaler's sync
+/// period and the scheduler's longest back-off.
+pub(super) const QUIET_PERIOD: Span = Span::secs(20);
+/// The idle time after which a cluster has settled despite pending work. It exceeds the 6 minutes until a
+/// volume is force-detached.
+const STALL_TIMEOUT: Span = Span::mins(7);
+/// The timeout for a single wait.
+pub(super) const MAX_WAIT: Span = Span::hours(2);
 
-/// What an expectation is about.
+/// The subject of an expectation.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(super) enum Subject {
-    Workload(Owner),
+pub(super) enum CheckSubject {
+    Workload(WorkloadId),
     ControlPlane,
     /// A command of the experiment.
     Command,
     Requests,
 }
 
-/// An expectation in a scenario's words.
-pub(super) type Claim = (Subject, String);
+/// An expectation in scenario syntax, with its subject.
+pub(super) type TrialExpectation = (CheckSubject, String);
 
 #[derive(Clone, Debug)]
-pub(super) struct Trial {
+pub(super) struct AskTrial {
     pub(super) run: Run,
-    pub(super) script: Script,
-    pub(super) watch: Watch,
+    pub(super) script: ScenarioScript,
+    pub(super) watch: WorkloadWatch,
     /// The workloads just before the experiment.
-    pub(super) survey: Arc<Survey>,
-    /// When the experiment takes its first step.
-    pub(super) begins: SimTime,
-    /// What each expectation is about.
-    pub(super) subjects: Vec<Subject>,
+    pub(super) survey: Arc<WorkloadSurvey>,
+    /// The time of the experiment's first step.
+    pub(super) start: SimTime,
+    /// The subject of each expectation.
+    pub(super) subjects: Vec<CheckSubject>,
 }
 
-impl Trial {
+impl AskTrial {
     pub(super) fn now(&self) -> SimTime {
         self.run.now()
     }
 
-    pub(super) fn seen(&self) -> &Observation {
+    pub(super) fn observation(&self) -> &Observation {
         self.run.seen().expect("a trial is observed")
     }
 
     pub(super) fn model(&self) -> &Model {
-        &self.seen().model
+        &self.observation().model
     }
 
     /// How long the experiment has lasted at `at`.
-    pub(super) fn since_begin(&self, at: SimTime) -> Span {
-        at.since(self.begins)
+    pub(super) fn elapsed_at(&self, at: SimTime) -> Span {
+        at.since(self.start)
     }
 
-    /// Takes a step at the next tick.
-    pub(super) fn act(
+    /// Schedules a step for the next tick.
+    pub(super) fn schedule_step(
         &mut self,
         study: &Study,
-        words: String,
+        source: String,
         note: String,
-    ) -> Result<(), Refusal> {
-        let action = study.action(&words)?;
+    ) -> Result<(), AskError> {
+        let action = study.parse_action(&source)?;
         self.run.act_at(self.now() + TICK, action);
-        self.write_down(Words::Plain(words), note);
+        self.record_step(ScriptAction::Plain(source), note);
         Ok(())
     }
 
-    /// Takes steps that bring manifests, one a tick. They are read together, since one may define the
-    /// kinds of another.
-    pub(super) fn apply(&mut self, study: &Study, all: Vec<Words>) -> Result<(), Refusal> {
-        let (known, mut at) = (self.script.steps.len(), self.now());
-        for action in all {
+    /// Applies manifests, one per tick. They are loaded together, because one may define kinds that another
+    /// uses.
+    pub(super) fn apply(
+        &mut self,
+        study: &Study,
+        actions: Vec<ScriptAction>,
+    ) -> Result<(), AskError> {
+        let (skip, mut at) = (self.script.steps.len(), self.now());
+        for action in actions {
             at += TICK;
-            self.script.steps.push(Step { at, action, note: String::new() });
+            self.script.steps.push(ScriptStep { at, action, note: String::new() });
         }
-        for step in study.plan(&self.script)?.steps.iter().skip(known) {
+        for step in study.plan(&self.script)?.steps.iter().skip(skip) {
             let (action, objects) = (step.action.value.clone(), step.objects.clone());
             self.run.act_at(step.at, UserAction { words: String::new(), action, objects });
         }
-        self.watch.changed = at;
+        self.watch.last_change = at;
         self.wait(at.since(self.now()));
         Ok(())
     }
 
-    fn write_down(&mut self, action: Words, note: String) {
+    fn record_step(&mut self, action: ScriptAction, note: String) {
         let at = self.now() + TICK;
-        self.script.steps.push(Step { at, action, note });
-        self.watch.changed = at;
+        self.script.steps.push(ScriptStep { at, action, note });
+        self.watch.last_change = at;
     }
 
-    /// Plays one tick, in which these nodes are switched off.
-    pub(super) fn lose(&mut self, nodes: &[Str]) {
+    /// Runs the tick in which these nodes are powered off, and marks them dead.
+    pub(super) fn mark_nodes_lost(&mut self, nodes: &[Str]) {
         self.wait(TICK);
-        self.watch.dead.extend(nodes.iter().cloned());
-        if let Some(seen) = self.run.seen() {
-            self.watch.see(self.run.now(), None, &seen.model);
+        self.watch.dead_nodes.extend(nodes.iter().cloned());
+        if let Some(observation) = self.run.seen() {
+            self.watch.on_change(self.run.now(), None, &observation.model);
         }
     }
 
     pub(super) fn wait(&mut self, span: Span) {
-        let Trial { run, watch, .. } = self;
+        let AskTrial { run, watch, .. } = self;
         run.play_watching(run.now() + span, &mut |now, change, model| {
-            watch.see(now, change, model)
+            watch.on_change(now, change, model)
         });
     }
 
-    /// Plays until `is_done`, which it returns; or until nothing has happened for `quiet`, or `limit`
-    /// is over.
+    /// Runs until `is_done` holds, nothing has happened for `quiet`, or `limit` expires. Returns whether
+    /// `is_done` held.
     pub(super) fn settle(
         &mut self,
         (quiet, limit): (Span, Span),
-        is_done: &mut dyn FnMut(&Trial) -> bool,
+        is_done: &mut dyn FnMut(&AskTrial) -> bool,
     ) -> bool {
         let end = self.now() + limit;
         loop {
@@ -133,61 +137,75 @@ impl Trial {
                 return true;
             }
             let (now, watch) = (self.now(), &self.watch);
-            let still = now.since(watch.changed.min(now));
-            let is_stuck = still >= SILENCE && now > watch.last_due + QUIET;
-            let is_calm = still >= quiet && (watch.busy.is_empty() || is_stuck);
-            if is_calm || now >= end || self.run.sim().standstill().is_some() {
+            let idle = now.since(watch.last_change.min(now));
+            let is_stuck = idle >= STALL_TIMEOUT && now > watch.latest_deadline + QUIET_PERIOD;
+            let is_settled = idle >= quiet && (watch.busy.is_empty() || is_stuck);
+            if is_settled || now >= end || self.run.sim().standstill().is_some() {
                 return false;
             }
         }
     }
 
-    /// Plays until the cluster has settled.
-    pub(super) fn come_to_rest(&mut self) {
-        self.settle((QUIET, PATIENCE), &mut |_| false);
+    pub(super) fn run_until_settled(&mut self) {
+        self.settle((QUIET_PERIOD, MAX_WAIT), &mut |_| false);
     }
 
-    /// Waits for a round time, and takes stock for an experiment that begins then.
-    pub(super) fn get_ready(&mut self, study: &Study, earlier: Option<&Survey>) {
+    /// Waits for the next multiple of 10 s, when the experiment starts, and surveys the workloads.
+    pub(super) fn prepare(&mut self, study: &Study, earlier: Option<&WorkloadSurvey>) {
         let next = (self.now() + TICK).as_secs().next_multiple_of(10);
-        self.begins = SimTime::from_secs(next);
-        self.wait(self.begins.saturating_sub(TICK).since(self.now()));
-        let Some(seen) = self.run.seen() else { return };
-        let mut survey = Survey::of(&seen.model, (study.snapshot(), &self.watch.dead), earlier);
-        for own in survey.workloads.values_mut().filter(|own| study.ignores(&own.owner.1)) {
-            own.is_judged = false;
+        self.start = SimTime::from_secs(next);
+        self.wait(self.start.saturating_sub(TICK).since(self.now()));
+        let Some(observation) = self.run.seen() else { return };
+        let mut survey = WorkloadSurvey::from_model(
+            &observation.model,
+            (study.snapshot(), &self.watch.dead_nodes),
+            earlier,
+        );
+        for workload in
+            survey.workloads.values_mut().filter(|workload| study.ignores(&workload.owner.1))
+        {
+            workload.is_evaluated = false;
         }
-        let pods = survey.workloads.values().flat_map(|own| &own.pods);
+        let pods = survey.workloads.values().flat_map(|workload| &workload.pods);
         let unready = pods.filter(|pod| !pod.is_ready());
-        self.watch.hopeless = unready.map(|pod| pod.metadata.uid).collect();
-        self.watch.restart(self.run.now(), &seen.model);
+        self.watch.initially_unready = unready.map(|pod| pod.metadata.uid).collect();
+        self.watch.reset(self.run.now(), &observation.model);
         self.survey = Arc::new(survey);
     }
 
-    /// An expectation from the experiment's first step on; `word` is `always`, `settles` and so on.
-    pub(super) fn expects(&self, word: &str, that: &str, note: &str) -> String {
-        format!("{word}(that: {that}, from: {}, note: {})", time(self.begins), quoted(note))
+    /// Formats an expectation that applies from the experiment's first step. `operator` is `always`,
+    /// `settles` and so on.
+    pub(super) fn expectation(&self, operator: &str, condition: &str, note: &str) -> String {
+        format!(
+            "{operator}(that: {condition}, from: {}, note: {})",
+            time_literal(self.start),
+            quote(note)
+        )
     }
 
-    /// Gives the run its expectations. Those about all times must come before the first tick.
-    pub(super) fn judge_by(&mut self, study: &Study, claims: Vec<Claim>) -> Result<(), Refusal> {
-        (self.subjects, self.script.expect) = claims.into_iter().unzip();
+    /// Sets the run's expectations. `always` expectations must be set before the first tick.
+    pub(super) fn set_expectations(
+        &mut self,
+        study: &Study,
+        expectations: Vec<TrialExpectation>,
+    ) -> Result<(), AskError> {
+        (self.subjects, self.script.expect) = expectations.into_iter().unzip();
         self.run.judge_by(study.plan(&self.script)?);
         Ok(())
     }
 
-    /// How many commands have been answered.
-    pub(super) fn answered(&self) -> usize {
-        self.seen().answers.len()
+    /// The number of commands that have finished.
+    pub(super) fn result_count(&self) -> usize {
+        self.observation().answers.len()
     }
 
-    /// The answers to commands that begin so, after the first `skip` answers.
-    pub(super) fn answers<'t>(
+    /// The results of the commands that start with `command`, ignoring the first `skip` results.
+    pub(super) fn command_results<'t>(
         &'t self,
         skip: usize,
         command: &'t str,
     ) -> impl Iterator<Item = &'t Result<Str, Str>> {
-        let all = self.seen().answers.from(skip);
-        all.filter(move |(own, _)| own.starts_with(command)).map(|(_, answer)| answer)
+        let results = self.observation().answers.from(skip);
+        results.filter(move |(line, _)| line.starts_with(command)).map(|(_, result)| result)
     }
 }

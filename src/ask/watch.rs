@@ -1,4 +1,4 @@
-//! Follows the pods of a run: which serve, when a workload had none, and whether anything is under way.
+//! Tracks the pods of a run: which are serving, when a workload had none, and whether any is still changing.
 
 use crate::api::pod::Probe;
 use crate::api::well_known_constants::POD_SCHEDULED;
@@ -6,143 +6,147 @@ use crate::api::{Pod, PodPhase, Resource as _, Str, Taint, TaintEffect, Uid};
 use crate::kernel::{OrderedMap, OrderedSet, SimTime, Span};
 use crate::observe::{Change, Model};
 
-use super::survey::{Class, Owner, is_serving, owner_of};
-use super::trial::PATIENCE;
+use super::survey::{WorkloadClass, WorkloadId, is_serving, owner_of};
+use super::trial::MAX_WAIT;
 
-/// Reasons to wait that only a container's own start has.
-const STARTING: [&str; 3] = ["", "ContainerCreating", "PodInitializing"];
+/// The waiting reasons of a container that is starting normally.
+const STARTUP_REASONS: [&str; 3] = ["", "ContainerCreating", "PodInitializing"];
 
 /// The serving pods of one workload over time.
 #[derive(Clone, Debug, Default)]
-pub(super) struct Record {
+pub(super) struct ServingHistory {
     pub(super) serving: OrderedSet<Uid>,
-    /// When it first lost a serving pod, and when it first had none.
+    /// The time at which the workload first lost a serving pod. `first_down` is when it first had none.
     pub(super) first_loss: Option<SimTime>,
     pub(super) first_down: Option<SimTime>,
-    /// Since when it has none.
+    /// The start of the current outage.
     pub(super) down_since: Option<SimTime>,
-    /// How long the outages that are over took in all.
+    /// The total duration of past outages.
     pub(super) down_for: Span,
-    /// When it last gained a serving pod.
+    /// The time at which the workload last gained a serving pod.
     pub(super) last_gain: Option<SimTime>,
-    /// Its pods that the scheduler preempted.
+    /// The pods that the scheduler preempted.
     pub(super) preempted: OrderedSet<Str>,
 }
 
 #[derive(Clone, Debug, Default)]
-pub(super) struct Watch {
-    records: OrderedMap<Owner, Record>,
-    /// Nodes that are switched off.
-    pub(super) dead: OrderedSet<Str>,
-    /// Pods that were not ready before the experiment: nobody waits for them.
-    pub(super) hopeless: OrderedSet<Uid>,
-    /// Whether an autoscaler may bring nodes for pods that have none.
-    pub(super) nodes_may_come: bool,
-    /// Pods of which a change is due.
+pub(super) struct WorkloadWatch {
+    records: OrderedMap<WorkloadId, ServingHistory>,
+    /// The nodes that are powered off.
+    pub(super) dead_nodes: OrderedSet<Str>,
+    /// The pods that were not ready before the experiment. They do not delay settling.
+    pub(super) initially_unready: OrderedSet<Uid>,
+    /// Whether an autoscaler may add nodes for pending pods.
+    pub(super) has_node_autoscaler: bool,
+    /// The pods whose state is expected to change.
     pub(super) busy: OrderedSet<Uid>,
-    /// When a pod that counts last changed.
-    pub(super) changed: SimTime,
+    /// The time of the last change to a relevant pod.
+    pub(super) last_change: SimTime,
     /// How long a new container takes to get ready.
     pub(super) start_time: Span,
     /// When the last grace period of a terminating pod ends, or the last starting pod should be ready.
-    pub(super) last_due: SimTime,
+    pub(super) latest_deadline: SimTime,
 }
 
-impl Watch {
-    pub(super) fn record(&self, owner: &Owner) -> Option<&Record> {
+impl WorkloadWatch {
+    pub(super) fn record(&self, owner: &WorkloadId) -> Option<&ServingHistory> {
         self.records.get(owner)
     }
 
-    pub(super) fn records(&self) -> impl Iterator<Item = (&Owner, &Record)> {
+    pub(super) fn records(&self) -> impl Iterator<Item = (&WorkloadId, &ServingHistory)> {
         self.records.iter()
     }
 
-    pub(super) fn serving(&self, owner: &Owner) -> usize {
-        self.record(owner).map_or(0, |own| own.serving.len())
+    pub(super) fn serving_count(&self, owner: &WorkloadId) -> usize {
+        self.record(owner).map_or(0, |record| record.serving.len())
     }
 
-    /// Forgets the past, and looks at every pod.
-    pub(super) fn restart(&mut self, now: SimTime, model: &Model) {
+    /// Clears the history and rescans all pods.
+    pub(super) fn reset(&mut self, now: SimTime, model: &Model) {
         self.records.clear();
-        self.see(now, None, model);
+        self.on_change(now, None, model);
     }
 
-    /// Takes a change in; without one, anything may have changed.
-    pub(super) fn see(&mut self, now: SimTime, change: Option<&Change>, model: &Model) {
+    /// Handles a change. `None` triggers a full rescan.
+    pub(super) fn on_change(&mut self, now: SimTime, change: Option<&Change>, model: &Model) {
         let Some(change) = change else {
             self.busy.clear();
-            model.of::<Pod>().for_each(|pod| self.note(now, (pod, true), model));
-            let there: OrderedSet<Uid> = model.of::<Pod>().map(|pod| pod.metadata.uid).collect();
+            model.of::<Pod>().for_each(|pod| self.update_pod(now, (pod, true), model));
+            let existing: OrderedSet<Uid> = model.of::<Pod>().map(|pod| pod.metadata.uid).collect();
             for record in self.records.values_mut() {
-                let gone: Vec<Uid> = record.serving.difference(&there).copied().collect();
-                gone.into_iter().for_each(|uid| record.set(now, uid, false));
+                let deleted: Vec<Uid> = record.serving.difference(&existing).copied().collect();
+                deleted.into_iter().for_each(|uid| record.set_serving(now, uid, false));
             }
             return;
         };
         if let Some(pod) = change.either().and_then(Pod::of) {
-            self.note(now, (pod, change.new.is_some()), model);
+            self.update_pod(now, (pod, change.new.is_some()), model);
         }
     }
 
-    fn note(&mut self, now: SimTime, (pod, exists): (&Pod, bool), model: &Model) {
+    fn update_pod(&mut self, now: SimTime, (pod, exists): (&Pod, bool), model: &Model) {
         let ((owner, class), uid) = (owner_of(pod, model), pod.metadata.uid);
         let record = self.records.entry(owner).or_default();
-        record.set(now, uid, exists && is_serving(pod, &self.dead));
+        record.set_serving(now, uid, exists && is_serving(pod, &self.dead_nodes));
         let disruption = pod.status.conditions.get("DisruptionTarget");
-        if disruption.is_some_and(|own| own.reason == "PreemptionByScheduler") {
+        if disruption.is_some_and(|condition| condition.reason == "PreemptionByScheduler") {
             record.preempted.insert(pod.metadata.name.clone());
         }
         if exists && self.is_busy(pod, class) {
             self.busy.insert(uid);
-            if !pod.spec.node_name.is_empty() && !self.dead.contains(&pod.spec.node_name) {
-                self.last_due = self.last_due.max(now + self.time_to_start(pod));
+            if !pod.spec.node_name.is_empty() && !self.dead_nodes.contains(&pod.spec.node_name) {
+                self.latest_deadline = self.latest_deadline.max(now + self.time_to_start(pod));
             }
         } else {
             self.busy.remove(&uid);
         }
         if let Some(deadline) = pod.metadata.deletion_timestamp
-            && !self.dead.contains(&pod.spec.node_name)
+            && !self.dead_nodes.contains(&pod.spec.node_name)
         {
-            self.last_due = self.last_due.max(deadline.0);
+            self.latest_deadline = self.latest_deadline.max(deadline.0);
         }
-        // CronJobs and crash loops never come to rest.
-        if class != Class::Batch && (!exists || !fails(pod)) {
-            self.changed = now;
+        // CronJobs and crash loops never settle.
+        if class != WorkloadClass::Batch && (!exists || !is_failing(pod)) {
+            self.last_change = now;
         }
     }
 
-    /// So long a pod may be starting without any change of its status.
+    /// The longest time that a starting pod may go without a status change.
     fn time_to_start(&self, pod: &Pod) -> Span {
         let containers = pod.spec.init_containers.iter().chain(pod.spec.containers.iter());
-        let probes =
-            containers.flat_map(|own| own.startup_probe.iter().chain(&own.readiness_probe));
+        let probes = containers
+            .flat_map(|container| container.startup_probe.iter().chain(&container.readiness_probe));
         let delay = |probe: &Probe| {
             let rounds = i64::from(probe.period_seconds) * i64::from(probe.success_threshold);
             u64::try_from(i64::from(probe.initial_delay_seconds) + rounds).unwrap_or(0)
         };
-        self.start_time + Span::secs(probes.map(delay).max().unwrap_or(0)).min(PATIENCE)
+        self.start_time + Span::secs(probes.map(delay).max().unwrap_or(0)).min(MAX_WAIT)
     }
 
     /// Whether the scheduler has preempted a pod of this workload.
-    pub(super) fn was_preempted(&self, owner: &Owner) -> bool {
-        self.record(owner).is_some_and(|own| !own.preempted.is_empty())
+    pub(super) fn was_preempted(&self, owner: &WorkloadId) -> bool {
+        self.record(owner).is_some_and(|record| !record.preempted.is_empty())
     }
 
-    fn is_busy(&self, pod: &Pod, class: Class) -> bool {
-        let is_dead = self.dead.contains(&pod.spec.node_name);
+    fn is_busy(&self, pod: &Pod, class: WorkloadClass) -> bool {
+        let is_dead = self.dead_nodes.contains(&pod.spec.node_name);
         if pod.metadata.is_terminating() {
             return !is_dead;
         }
-        if pod.is_terminal() || self.hopeless.contains(&pod.metadata.uid) || fails(pod) {
+        if pod.is_terminal()
+            || self.initially_unready.contains(&pod.metadata.uid)
+            || is_failing(pod)
+        {
             false
         } else if is_dead {
-            pod.is_ready() || !stays_on_a_lost_node(pod)
+            pod.is_ready() || !tolerates_unreachable_forever(pod)
         } else if pod.spec.node_name.is_empty() {
-            let is_refused = pod.status.conditions.get(&POD_SCHEDULED).is_some();
-            let is_ours = matches!(pod.spec.scheduler_name.as_str(), "" | "default-scheduler");
+            let is_rejected = pod.status.conditions.get(&POD_SCHEDULED).is_some();
+            let uses_default_scheduler =
+                matches!(pod.spec.scheduler_name.as_str(), "" | "default-scheduler");
             let is_nominated = !pod.status.nominated_node_name.is_empty();
-            is_ours && (!is_refused || is_nominated || self.nodes_may_come)
-        } else if class == Class::Batch {
+            uses_default_scheduler && (!is_rejected || is_nominated || self.has_node_autoscaler)
+        } else if class == WorkloadClass::Batch {
             pod.status.phase == PodPhase::Pending
         } else {
             !pod.is_ready()
@@ -150,12 +154,12 @@ impl Watch {
     }
 }
 
-impl Record {
-    fn set(&mut self, now: SimTime, uid: Uid, serves: bool) {
+impl ServingHistory {
+    fn set_serving(&mut self, now: SimTime, uid: Uid, serves: bool) {
         if serves && self.serving.insert(uid) {
             self.last_gain = Some(now);
-            let over = self.down_since.take().map_or(Span::ZERO, |since| now.since(since));
-            self.down_for += over;
+            let outage = self.down_since.take().map_or(Span::ZERO, |since| now.since(since));
+            self.down_for += outage;
         } else if !serves && self.serving.remove(&uid) {
             self.first_loss.get_or_insert(now);
             if self.serving.is_empty() {
@@ -166,21 +170,21 @@ impl Record {
     }
 }
 
-/// Whether a container of the pod is held back by more than its start.
-fn fails(pod: &Pod) -> bool {
-    let mut all = pod.status.init_container_statuses.iter().chain(&pod.status.container_statuses);
+/// Whether the pod is unready for a reason other than normal startup.
+fn is_failing(pod: &Pod) -> bool {
+    let mut statuses =
+        pod.status.init_container_statuses.iter().chain(&pod.status.container_statuses);
     !pod.is_ready()
-        && all.any(|own| {
-            let waiting = own.state.waiting.as_ref();
-            own.restart_count > 1
-                || waiting.is_some_and(|it| !STARTING.contains(&it.reason.as_str()))
+        && statuses.any(|status| {
+            let waiting = status.state.waiting.as_ref();
+            status.restart_count > 1
+                || waiting.is_some_and(|state| !STARTUP_REASONS.contains(&state.reason.as_str()))
         })
 }
 
-/// Whether the pod tolerates an unreachable node for ever.
-fn stays_on_a_lost_node(pod: &Pod) -> bool {
+fn tolerates_unreachable_forever(pod: &Pod) -> bool {
     let key = "node.kubernetes.io/unreachable".into();
     let taint = Taint { key, value: Str::new(), effect: TaintEffect::NoExecute, time_added: None };
-    let first = pod.spec.tolerations.iter().find(|own| own.tolerates(&taint, false));
-    first.is_some_and(|own| own.toleration_seconds.is_none())
+    let first = pod.spec.tolerations.iter().find(|toleration| toleration.tolerates(&taint, false));
+    first.is_some_and(|toleration| toleration.toleration_seconds.is_none())
 }

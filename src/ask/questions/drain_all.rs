@@ -5,146 +5,162 @@ use std::sync::Arc;
 use crate::api::label_selector_parser::Selector;
 use crate::api::well_known_constants::CPU;
 use crate::api::{Node, Str};
-use crate::ask::answer::{Answer, Assumed, Experiment, answers};
+use crate::ask::answer::{AnswerAssumption, Experiment, QuestionAnswer, answer_experiments};
 use crate::ask::capacity::is_transient;
-use crate::ask::outcome::{Measure, Outcome, must_recover};
-use crate::ask::script::quoted;
-use crate::ask::study::{Refusal, Study};
-use crate::ask::survey::{Workload, is_control_plane, is_ready, natural};
-use crate::ask::trial::{TICK, Trial};
-use crate::ask::{duration, listed, say};
+use crate::ask::outcome::{ExperimentOutcome, OutcomeMetric, must_recover};
+use crate::ask::script::quote;
+use crate::ask::study::{AskError, Study};
+use crate::ask::survey::{SurveyedWorkload, is_control_plane, is_ready, natural_sort_key};
+use crate::ask::trial::{AskTrial, TICK};
+use crate::ask::{format_duration, format_names, localize};
 use crate::kernel::{OrderedMap, Span};
 use crate::texts::Lang;
 use crate::texts::ask::{Asking, Assuming, Command, Noting, Summing};
 
-use super::Question;
-use super::drains::{self, Stuck};
+use super::QuestionSpec;
+use super::drains::{self, StuckDrain};
 
-pub(super) const QUESTION: Question = Question {
+pub(super) const QUESTION: QuestionSpec = QuestionSpec {
     name: "drain-all",
     arguments: &[],
     about: Asking::DrainAll,
     options: &["selector", "in-place", "force"],
-    is_a_risk: true,
+    failure_is_risk: true,
     ask,
 };
 
-/// How long a node is away in an upgrade in place.
-const NODE_TIME: Span = Span::secs(30);
+/// The time that a node is unavailable during an in-place upgrade.
+const DEFAULT_NODE_DOWNTIME: Span = Span::secs(30);
 
-/// How the keys of the labels end that name a node's pool.
-const POOL_LABELS: [&str; 3] = ["pool", "nodegroup", "node-group"];
+/// The key suffixes of the labels that identify a node pool.
+const POOL_LABEL_SUFFIXES: [&str; 3] = ["pool", "nodegroup", "node-group"];
 
 struct Upgrade {
-    /// In the order of their drains.
+    /// The nodes, in drain order.
     nodes: Vec<Arc<Node>>,
     selector: Option<String>,
-    /// How long a node is away, if it comes back.
-    away: Option<Span>,
+    /// The time until a drained node returns, or `None` if it stays cordoned.
+    downtime: Option<Span>,
 }
 
-fn ask(study: &Study, _: &[String]) -> Result<Vec<Answer>, Refusal> {
+fn ask(study: &Study, _: &[String]) -> Result<Vec<QuestionAnswer>, AskError> {
     let options = &study.options;
-    // An upgrade that cordons every node for good cannot pass, so the whole report asks for one in place.
-    let is_open = options.is_whole_report && options.selector.is_none();
-    let mut all = vec![upgrade(study, options.selector.as_ref(), options.in_place || is_open)?];
-    if let Some(pool) = (is_open && !options.in_place).then(|| replaced_pool(study)).flatten() {
-        all.insert(0, upgrade(study, Some(&pool), false)?);
+    // An upgrade that cordons every node permanently cannot pass, so the full report uses an in-place
+    // upgrade.
+    let is_unrestricted = options.is_full_report && options.selector.is_none();
+    let mut upgrades =
+        vec![plan_upgrade(study, options.selector.as_ref(), options.in_place || is_unrestricted)?];
+    if let Some(pool) =
+        (is_unrestricted && !options.in_place).then(|| find_replaced_pool(study)).flatten()
+    {
+        upgrades.insert(0, plan_upgrade(study, Some(&pool), false)?);
     }
-    answers(study, &all, study.seeds(3))
+    answer_experiments(study, &upgrades, study.seed_count(3))
 }
 
 /// The oldest pool, if a later one with nodes of the same size and taints seems to be its successor.
-fn replaced_pool(study: &Study) -> Option<Selector> {
+fn find_replaced_pool(study: &Study) -> Option<Selector> {
     let workers = || study.nodes().filter(|node| is_ready(node) && !is_control_plane(node));
-    let born = |node: &&Arc<Node>| node.metadata.creation_timestamp;
-    let oldest = workers().min_by_key(born)?;
-    let is_pool = |key: &Str| POOL_LABELS.iter().any(|ending| key.ends_with(ending));
+    let created = |node: &&Arc<Node>| node.metadata.creation_timestamp;
+    let oldest = workers().min_by_key(created)?;
+    let is_pool = |key: &Str| POOL_LABEL_SUFFIXES.iter().any(|suffix| key.ends_with(suffix));
     let (key, pool) = oldest.metadata.labels.iter().find(|(key, _)| is_pool(key))?;
     let (old, others): (Vec<_>, Vec<_>) =
         workers().partition(|node| node.metadata.labels.get(key) == Some(pool));
     let shape = |node: &Node| {
-        let taints = node.spec.taints.iter().filter(|own| !is_transient(own));
+        let taints = node.spec.taints.iter().filter(|taint| !is_transient(taint));
         (node.status.capacity.get(&CPU).copied(), taints.cloned().collect::<Vec<_>>())
     };
-    let mut alike = others.into_iter().filter(|node| shape(node) == shape(oldest)).peekable();
-    let last = old.iter().map(born).max()?;
-    let is_replaced = alike.peek().is_some() && alike.all(|node| born(&node) > last);
+    let mut similar = others.into_iter().filter(|node| shape(node) == shape(oldest)).peekable();
+    let last = old.iter().map(created).max()?;
+    let is_replaced = similar.peek().is_some() && similar.all(|node| created(&node) > last);
     format!("{key}={pool}").parse().ok().filter(|_| is_replaced)
 }
 
-fn upgrade(study: &Study, selector: Option<&Selector>, in_place: bool) -> Result<Upgrade, Refusal> {
+fn plan_upgrade(
+    study: &Study,
+    selector: Option<&Selector>,
+    in_place: bool,
+) -> Result<Upgrade, AskError> {
     let has_workers = study.nodes().any(|node| !is_control_plane(node));
-    let is_meant = |node: &&Arc<Node>| match selector {
+    let is_selected = |node: &&Arc<Node>| match selector {
         Some(selector) => selector.matches(&node.metadata.labels),
         None => !has_workers || !is_control_plane(node),
     };
     let mut nodes: Vec<Arc<Node>> =
-        study.nodes().filter(|node| is_ready(node)).filter(is_meant).cloned().collect();
+        study.nodes().filter(|node| is_ready(node)).filter(is_selected).cloned().collect();
     let selector = selector.map(ToString::to_string);
     if nodes.is_empty() {
         return Err(match selector {
             Some(selector) => {
-                Refusal::Usage(say!(study.lang, Command::NoneSelected, selector = selector))
+                AskError::Usage(localize!(study.lang, Command::NoneSelected, selector = selector))
             }
-            None => Refusal::Moot(say!(study.lang, Command::NoReadyNodes)),
+            None => AskError::NotApplicable(localize!(study.lang, Command::NoReadyNodes)),
         });
     }
-    // Nodes whose names differ in a final number make a pool.
-    let mut born = OrderedMap::new();
+    // Nodes whose names differ only in a trailing number form a pool.
+    let mut created = OrderedMap::new();
     for meta in nodes.iter().map(|node| &node.metadata) {
-        let first = born.entry(natural(&meta.name).0).or_insert(meta.creation_timestamp);
+        let first =
+            created.entry(natural_sort_key(&meta.name).0).or_insert(meta.creation_timestamp);
         *first = meta.creation_timestamp.min(*first);
     }
     nodes.sort_by_cached_key(|node| {
-        let name = natural(&node.metadata.name);
-        (born.get(&name.0).copied(), name)
+        let name = natural_sort_key(&node.metadata.name);
+        (created.get(&name.0).copied(), name)
     });
-    let away = in_place.then(|| study.options.node_time.unwrap_or(NODE_TIME));
-    Ok(Upgrade { nodes, selector, away })
+    let downtime = in_place.then(|| study.options.node_time.unwrap_or(DEFAULT_NODE_DOWNTIME));
+    Ok(Upgrade { nodes, selector, downtime })
 }
 
 impl Upgrade {
     fn summary(
         &self,
-        trial: &Trial,
-        outcome: &Outcome,
-        end: Result<Span, (usize, &Stuck)>,
+        trial: &AskTrial,
+        outcome: &ExperimentOutcome,
+        end: Result<Span, (usize, &StuckDrain)>,
         lang: Lang,
     ) -> String {
-        let took = match end {
-            Ok(took) => duration(took, lang),
+        let elapsed = match end {
+            Ok(elapsed) => format_duration(elapsed, lang),
             Err((done, stuck)) => {
-                let (node, number, all) = (&stuck.node, done + 1, self.nodes.len());
-                return match drains::holders(trial, node).first().filter(|_| stuck.waits()) {
+                let (node, number, total) = (&stuck.node, done + 1, self.nodes.len());
+                return match drains::blocking_budgets(trial, node)
+                    .first()
+                    .filter(|_| stuck.is_retrying())
+                {
                     Some((budget, _)) => {
                         let budget = budget.metadata.key();
-                        say!(
+                        localize!(
                             lang,
                             Summing::StuckOnBudget,
                             node = node,
                             number = number,
-                            all = all,
+                            all = total,
                             budget = budget
                         )
                     }
-                    None => say!(lang, Summing::Stuck, node = node, number = number, all = all),
+                    None => {
+                        localize!(lang, Summing::Stuck, node = node, number = number, all = total)
+                    }
                 };
             }
         };
-        let mut parts = vec![say!(lang, Summing::Drained, time = took)];
-        let is_short = |own: &&Workload| {
-            must_recover(trial, own) && trial.watch.serving(&own.owner) < own.needs(trial.model())
+        let mut parts = vec![localize!(lang, Summing::Drained, time = elapsed)];
+        let is_short = |workload: &&SurveyedWorkload| {
+            must_recover(trial, workload)
+                && trial.watch.serving_count(&workload.owner)
+                    < workload.required_pods(trial.model())
         };
         let short: Vec<String> =
-            trial.survey.judged().filter(is_short).map(Workload::name).collect();
-        let lacking = outcome.rows.iter().filter(|row| short.contains(&row.object));
-        let lacking: Vec<String> =
-            lacking.map(|row| format!("{} {}/{}", row.object, row.ready, row.wanted)).collect();
-        if !lacking.is_empty() {
-            parts.push(say!(lang, Summing::ButLacking, names = listed(lacking, lang)));
+            trial.survey.evaluated().filter(is_short).map(SurveyedWorkload::name).collect();
+        let degraded = outcome.rows.iter().filter(|row| short.contains(&row.object));
+        let degraded: Vec<String> =
+            degraded.map(|row| format!("{} {}/{}", row.object, row.ready, row.desired)).collect();
+        if !degraded.is_empty() {
+            parts.push(localize!(lang, Summing::ButLacking, names = format_names(degraded, lang)));
         }
-        parts.extend(drains::interruptions(outcome, lang));
+        parts.extend(drains::describe_interruptions(outcome, lang));
         parts.join(" ")
     }
 }
@@ -152,23 +168,25 @@ impl Upgrade {
 impl Experiment for Upgrade {
     fn title(&self, lang: Lang) -> String {
         let count = self.nodes.len();
-        match (self.away, &self.selector) {
-            (Some(_), _) => say!(lang, Asking::InPlaceTitle, count = count),
+        match (self.downtime, &self.selector) {
+            (Some(_), _) => localize!(lang, Asking::InPlaceTitle, count = count),
             (None, Some(selector)) => {
-                say!(lang, Asking::DrainSelectedTitle, count = count, selector = selector)
+                localize!(lang, Asking::DrainSelectedTitle, count = count, selector = selector)
             }
-            (None, None) => say!(lang, Asking::DrainTitle, count = count),
+            (None, None) => localize!(lang, Asking::DrainTitle, count = count),
         }
     }
 
-    fn words(&self) -> Vec<String> {
-        let mut words = vec![QUESTION.name.to_owned()];
-        words.extend(self.selector.iter().flat_map(|own| ["--selector".to_owned(), own.clone()]));
-        words.extend(self.away.map(|_| "--in-place".to_owned()));
-        words
+    fn args(&self) -> Vec<String> {
+        let mut args = vec![QUESTION.name.to_owned()];
+        args.extend(
+            self.selector.iter().flat_map(|selector| ["--selector".to_owned(), selector.clone()]),
+        );
+        args.extend(self.downtime.map(|_| "--in-place".to_owned()));
+        args
     }
 
-    fn play(&self, study: &Study, mut trial: Trial) -> Result<Outcome, Refusal> {
+    fn run(&self, study: &Study, mut trial: AskTrial) -> Result<ExperimentOutcome, AskError> {
         let lang = study.lang;
         let names: Vec<Str> = self.nodes.iter().map(|node| node.metadata.name.clone()).collect();
         let (mut done, mut stuck) = (0, None);
@@ -178,48 +196,50 @@ impl Experiment for Upgrade {
                 break;
             }
             done += 1;
-            if let Some(away) = self.away.filter(|_| !node.spec.unschedulable) {
-                trial.wait(Span::secs(away.as_secs()).saturating_sub(TICK));
-                trial.act(
+            if let Some(downtime) = self.downtime.filter(|_| !node.spec.unschedulable) {
+                trial.wait(Span::secs(downtime.as_secs()).saturating_sub(TICK));
+                trial.schedule_step(
                     study,
-                    format!("uncordon({})", quoted(&node.metadata.name)),
+                    format!("uncordon({})", quote(&node.metadata.name)),
                     String::new(),
                 )?;
                 trial.wait(TICK);
             }
         }
-        let took = trial.since_begin(trial.now());
-        if !stuck.as_ref().is_some_and(Stuck::waits) {
-            trial.come_to_rest();
+        let elapsed = trial.elapsed_at(trial.now());
+        if !stuck.as_ref().is_some_and(StuckDrain::is_retrying) {
+            trial.run_until_settled();
         }
         let (drained, rest) = names.split_at(done);
-        let mut outcome = drains::judge(study, &mut trial, drained, stuck.as_ref())?;
-        let to_come = if self.away.is_some() { rest.get(..1).unwrap_or_default() } else { rest };
-        drains::explain(&trial, &mut outcome, stuck.as_ref(), to_come, lang);
-        let end = stuck.as_ref().map_or(Ok(took), |stuck| Err((done, stuck)));
+        let mut outcome = drains::evaluate_drains(study, &mut trial, drained, stuck.as_ref())?;
+        let upcoming =
+            if self.downtime.is_some() { rest.get(..1).unwrap_or_default() } else { rest };
+        drains::explain_failure(&trial, &mut outcome, stuck.as_ref(), upcoming, lang);
+        let end = stuck.as_ref().map_or(Ok(elapsed), |stuck| Err((done, stuck)));
         outcome.summary = self.summary(&trial, &outcome, end, lang);
-        outcome.measure = stuck.is_none().then(|| (Measure::DurationSeconds, took.as_secs()));
-        if self.away.is_none() && self.selector.is_none() {
-            outcome.notes.push(say!(lang, Noting::NoNodeLeft));
+        outcome.measure =
+            stuck.is_none().then(|| (OutcomeMetric::DurationSeconds, elapsed.as_secs()));
+        if self.downtime.is_none() && self.selector.is_none() {
+            outcome.notes.push(localize!(lang, Noting::NoNodeLeft));
         }
         Ok(outcome)
     }
 
-    fn assumptions(&self, study: &Study) -> Vec<Assumed> {
+    fn assumptions(&self, study: &Study) -> Vec<AnswerAssumption> {
         let lang = study.lang;
         let name = self.nodes.first().map_or("", |node| node.metadata.name.as_str());
-        let afterwards = match self.away {
-            Some(away) => Assumed::new(
-                say!(lang, Assuming::ComesBack, time = duration(away, lang)),
+        let afterwards = match self.downtime {
+            Some(downtime) => AnswerAssumption::new(
+                localize!(lang, Assuming::ComesBack, time = format_duration(downtime, lang)),
                 "--node-time",
             ),
-            None => Assumed::new(say!(lang, Assuming::StaysCordoned), "--in-place"),
+            None => AnswerAssumption::new(localize!(lang, Assuming::StaysCordoned), "--in-place"),
         };
-        let mut all = vec![
-            Assumed::new(say!(lang, Assuming::DrainOrder, name = name), "--selector"),
+        let mut assumptions = vec![
+            AnswerAssumption::new(localize!(lang, Assuming::DrainOrder, name = name), "--selector"),
             afterwards,
         ];
-        all.extend(drains::assumptions(study));
-        all
+        assumptions.extend(drains::assumptions(study));
+        assumptions
     }
 }

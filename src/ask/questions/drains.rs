@@ -1,182 +1,218 @@
-//! Draining one node, and what it means when that does not finish.
+//! Drains one node, and explains a drain that does not finish.
 
 use std::sync::Arc;
 
 use crate::api::{IntOrString, Kind, Pod, PodDisruptionBudget, Resource as _, Str};
-use crate::ask::answer::Assumed;
+use crate::ask::answer::AnswerAssumption;
 use crate::ask::capacity::is_daemon;
-use crate::ask::outcome::{Outcome, State, all_recover, with_pending};
-use crate::ask::remedy::{Change, Needs, replicas};
-use crate::ask::script::quoted;
-use crate::ask::study::{Refusal, Study};
-use crate::ask::survey::{Class, Workload, owner_of};
-use crate::ask::trial::{PATIENCE, QUIET, Subject, TICK, Trial};
-use crate::ask::{listed, say, shortage};
+use crate::ask::outcome::{
+    ExperimentOutcome, WorkloadImpact, recovery_expectations, with_pending_pods_check,
+};
+use crate::ask::remedy::{RemedyChange, RemedyPlanner, scale_remedy};
+use crate::ask::script::quote;
+use crate::ask::study::{AskError, Study};
+use crate::ask::survey::{SurveyedWorkload, WorkloadClass, owner_of};
+use crate::ask::trial::{AskTrial, CheckSubject, MAX_WAIT, QUIET_PERIOD, TICK};
+use crate::ask::{format_names, localize, shortage};
 use crate::kernel::SimTime;
 use crate::narration::shorten_messages::bounded;
 use crate::observe::Model;
 use crate::texts::Lang;
 use crate::texts::ask::{Assuming, Finding, Noting, Summing};
 
-/// A drain that has not ended well.
+/// A drain that failed or has not finished.
 #[derive(Clone, Debug)]
-pub(super) struct Stuck {
+pub(super) struct StuckDrain {
     pub(super) node: Str,
-    pub(super) began: SimTime,
+    pub(super) started_at: SimTime,
     /// kubectl's error, if it gave up.
     error: Option<Str>,
 }
 
-impl Stuck {
-    /// Whether kubectl is still asking.
-    pub(super) fn waits(&self) -> bool {
+impl StuckDrain {
+    /// Whether kubectl is still retrying evictions.
+    pub(super) fn is_retrying(&self) -> bool {
         self.error.is_none()
     }
 }
 
-fn command(node: &str) -> String {
+fn drain_command(node: &str) -> String {
     format!("kubectl drain {node} ")
 }
 
-/// Drains a node, and waits until that is done or nothing moves any more.
+/// Drains a node and waits until the drain finishes or stops making progress.
 pub(super) fn drain(
     study: &Study,
-    trial: &mut Trial,
+    trial: &mut AskTrial,
     node: &Str,
-) -> Result<Option<Stuck>, Refusal> {
+) -> Result<Option<StuckDrain>, AskError> {
     let force = if study.options.force { ", force: true" } else { "" };
-    let words = format!("drain(node: {}, delete_emptydir_data: true{force})", quoted(node));
-    let (known, began, command) = (trial.answered(), trial.now() + TICK, command(node));
-    trial.act(study, words, String::new())?;
-    trial.settle((QUIET, PATIENCE), &mut |trial| trial.answers(known, &command).next().is_some());
-    Ok(match trial.answers(known, &command).next() {
+    let step = format!("drain(node: {}, delete_emptydir_data: true{force})", quote(node));
+    let (skip, started_at, command) =
+        (trial.result_count(), trial.now() + TICK, drain_command(node));
+    trial.schedule_step(study, step, String::new())?;
+    trial.settle((QUIET_PERIOD, MAX_WAIT), &mut |trial| {
+        trial.command_results(skip, &command).next().is_some()
+    });
+    Ok(match trial.command_results(skip, &command).next() {
         Some(Ok(_)) => None,
-        answer => Some(Stuck {
+        answer => Some(StuckDrain {
             node: node.clone(),
-            began,
-            error: answer.and_then(|own| own.clone().err()),
+            started_at,
+            error: answer.and_then(|result| result.clone().err()),
         }),
     })
 }
 
 /// The pods that a drain of the node has to remove.
-pub(super) fn movable<'m>(node: &Str, model: &'m Model) -> Vec<&'m Pod> {
+pub(super) fn evictable_pods<'m>(node: &Str, model: &'m Model) -> Vec<&'m Pod> {
     model.pods_on(node).filter(|pod| !is_daemon(pod) && !pod.is_terminal()).collect()
 }
 
-/// The budgets that hold pods on a node, each with the workload of such a pod.
-pub(super) fn holders<'t>(
-    trial: &'t Trial,
+/// The PodDisruptionBudgets that block evictions from a node, each with the blocked pod's workload.
+pub(super) fn blocking_budgets<'t>(
+    trial: &'t AskTrial,
     node: &Str,
-) -> Vec<(&'t Arc<PodDisruptionBudget>, &'t Workload)> {
+) -> Vec<(&'t Arc<PodDisruptionBudget>, &'t SurveyedWorkload)> {
     let model = trial.model();
-    let holder = |pod: &Pod| {
-        let all = model.in_namespace(Kind::PodDisruptionBudget, &pod.metadata.namespace);
-        let mut all = all.filter_map(PodDisruptionBudget::of);
-        let budget = all.find(|own| own.status.disruptions_allowed == 0 && own.selects(pod))?;
+    let blocker = |pod: &Pod| {
+        let budgets = model.in_namespace(Kind::PodDisruptionBudget, &pod.metadata.namespace);
+        let mut budgets = budgets.filter_map(PodDisruptionBudget::of);
+        let budget =
+            budgets.find(|budget| budget.status.disruptions_allowed == 0 && budget.selects(pod))?;
         Some((budget, trial.survey.workloads.get(&owner_of(pod, model).0)?))
     };
-    movable(node, model)
+    evictable_pods(node, model)
         .into_iter()
         .filter(|pod| !pod.metadata.is_terminating())
-        .filter_map(holder)
+        .filter_map(blocker)
         .collect()
 }
 
-/// Judges a trial by its drains, and by whether the workloads end as well as they began.
-pub(super) fn judge(
+/// Evaluates whether the drains finished and the workloads ended as healthy as they started.
+pub(super) fn evaluate_drains(
     study: &Study,
-    trial: &mut Trial,
+    trial: &mut AskTrial,
     drained: &[Str],
-    stuck: Option<&Stuck>,
-) -> Result<Outcome, Refusal> {
+    stuck: Option<&StuckDrain>,
+) -> Result<ExperimentOutcome, AskError> {
     let lang = study.lang;
-    let finishes = |node: &Str| format!("answer(to: {}, failed: false)", quoted(&command(node)));
-    let claim = |node: &Str, that: &str| {
+    let finishes =
+        |node: &Str| format!("answer(to: {}, failed: false)", quote(&drain_command(node)));
+    let expectation = |node: &Str, condition: &str| {
         (
-            Subject::Command,
-            trial.expects("eventually", that, &say!(lang, Noting::Drained, node = node)),
+            CheckSubject::Command,
+            trial.expectation(
+                "eventually",
+                condition,
+                &localize!(lang, Noting::Drained, node = node),
+            ),
         )
     };
-    let mut claims: Vec<_> = drained.iter().map(|node| claim(node, &finishes(node))).collect();
-    if let Some(Stuck { node, error, .. }) = stuck {
-        // A budget that waits for replacements names them, so that the verdict sees what they depend on.
-        let waits = |own: &Workload| {
-            own.class == Class::Operated
-                || trial.watch.serving(&own.owner) < own.needs(trial.model())
+    let mut expectations: Vec<_> =
+        drained.iter().map(|node| expectation(node, &finishes(node))).collect();
+    if let Some(StuckDrain { node, error, .. }) = stuck {
+        // If a budget waits for replacement pods, expect those too, so that the verdict reflects what they
+        // depend on.
+        let is_waiting = |workload: &SurveyedWorkload| {
+            workload.class == WorkloadClass::Operated
+                || trial.watch.serving_count(&workload.owner)
+                    < workload.required_pods(trial.model())
         };
-        let held = holders(trial, node);
-        let is_open = error.is_none() && held.iter().all(|(_, own)| waits(own));
-        let more = held
-            .first()
-            .filter(|_| is_open)
-            .map(|(_, own)| with_pending(trial, own, own.is_as_before()));
-        let that = more
-            .map_or_else(|| finishes(node), |more| format!("all([{}, {more}])", finishes(node)));
-        claims.push(claim(node, &that));
+        let blockers = blocking_budgets(trial, node);
+        let awaits_replacements =
+            error.is_none() && blockers.iter().all(|(_, workload)| is_waiting(workload));
+        let recovery = blockers.first().filter(|_| awaits_replacements).map(|(_, workload)| {
+            with_pending_pods_check(trial, workload, workload.recovered_predicate())
+        });
+        let condition = recovery.map_or_else(
+            || finishes(node),
+            |recovery| format!("all([{}, {recovery}])", finishes(node)),
+        );
+        expectations.push(expectation(node, &condition));
     }
-    let is_given_up = |own: &Workload| study.options.force && own.class == Class::Bare;
-    claims.extend(all_recover(trial, &is_given_up, lang));
-    trial.judge_by(study, claims)?;
-    let mut outcome = Outcome::of(trial, lang);
-    outcome.add_harmed(trial, None, lang);
-    outcome.note_jobs(trial, &|node| drained.iter().any(|own| own == node), lang);
+    let is_force_deleted =
+        |workload: &SurveyedWorkload| study.options.force && workload.class == WorkloadClass::Bare;
+    expectations.extend(recovery_expectations(trial, &is_force_deleted, lang));
+    trial.set_expectations(study, expectations)?;
+    let mut outcome = ExperimentOutcome::from_trial(trial, lang);
+    outcome.add_affected_workloads(trial, None, lang);
+    outcome.note_affected_jobs(trial, &|node| drained.iter().any(|name| name == node), lang);
     Ok(outcome)
 }
 
-/// Finds what broke first, and what might help. The pods of the nodes `to_come` will need room, too.
-pub(super) fn explain(
-    trial: &Trial,
-    outcome: &mut Outcome,
-    stuck: Option<&Stuck>,
-    to_come: &[Str],
+/// Finds the first failure and possible remedies. The pods on the `upcoming` nodes also need capacity.
+pub(super) fn explain_failure(
+    trial: &AskTrial,
+    outcome: &mut ExperimentOutcome,
+    stuck: Option<&StuckDrain>,
+    upcoming: &[Str],
     lang: Lang,
 ) {
-    let (model, mut needs) = (trial.model(), Needs::default());
-    let failed: Vec<&Workload> = trial.survey.judged().filter(|own| outcome.fails(own)).collect();
-    for own in failed {
-        let shortage = outcome.lacks_pods(trial, own, lang);
-        let pods = shortage::pods_of(own, model);
-        let later = pods.iter().filter(|pod| to_come.contains(&pod.spec.node_name)).count();
-        needs.add(trial, (&own.owner, &shortage), shortage.unschedulable.len() + later);
+    let (model, mut planner) = (trial.model(), RemedyPlanner::default());
+    let failed: Vec<&SurveyedWorkload> =
+        trial.survey.evaluated().filter(|workload| outcome.has_failed_workload(workload)).collect();
+    for workload in failed {
+        let shortage = outcome.record_shortage(trial, workload, lang);
+        let pods = shortage::active_pods(workload, model);
+        let later = pods.iter().filter(|pod| upcoming.contains(&pod.spec.node_name)).count();
+        planner.add_shortage(
+            trial,
+            (&workload.owner, &shortage),
+            shortage.unschedulable.len() + later,
+        );
     }
     if let Some(stuck) = stuck {
-        // The question is where the drain stops; what led to it is the cause.
-        outcome.first = None;
-        let (text, cause) = why_stuck(trial, stuck, &mut needs, lang);
-        outcome.breaks(trial, (stuck.began + TICK, format!("node/{}", stuck.node)), text, cause);
+        // Report the stuck drain as the first failure, and earlier problems as its cause.
+        outcome.first_failure = None;
+        let (text, cause) = explain_stuck_drain(trial, stuck, &mut planner, lang);
+        outcome.record_failure(
+            trial,
+            (stuck.started_at + TICK, format!("node/{}", stuck.node)),
+            text,
+            cause,
+        );
     }
-    outcome.remedies = needs.into_changes(trial);
+    outcome.remedies = planner.into_changes(trial);
 }
 
-fn why_stuck(trial: &Trial, stuck: &Stuck, needs: &mut Needs, lang: Lang) -> (String, String) {
+fn explain_stuck_drain(
+    trial: &AskTrial,
+    stuck: &StuckDrain,
+    planner: &mut RemedyPlanner,
+    lang: Lang,
+) -> (String, String) {
     let model = trial.model();
     if let Some(error) = &stuck.error {
-        let why = error.split_once("due to error: ").map_or(error.as_str(), |(_, why)| why);
-        let why = why.replacen("cannot delete cannot delete", "cannot delete", 1);
-        return (say!(lang, Finding::DrainFails), bounded(&why));
+        let reason =
+            error.split_once("due to error: ").map_or(error.as_str(), |(_, reason)| reason);
+        let reason = reason.replacen("cannot delete cannot delete", "cannot delete", 1);
+        return (localize!(lang, Finding::DrainFails), bounded(&reason));
     }
-    let mut told = None;
-    for (budget, own) in holders(trial, &stuck.node) {
+    let mut explanation = None;
+    for (budget, workload) in blocking_budgets(trial, &stuck.node) {
         let (key, status) = (budget.metadata.key(), &budget.status);
-        let has_fallen = trial.watch.serving(&own.owner) < own.needs(model);
-        let shortage = shortage::of(trial, own, lang)
+        let is_degraded =
+            trial.watch.serving_count(&workload.owner) < workload.required_pods(model);
+        let shortage = shortage::diagnose(trial, workload, lang)
             .filter(|_| status.current_healthy < status.expected_pods);
         // A looser budget would take the only pod down.
-        let more = (own.wanted == 1
+        let scale_up = (workload.desired == 1
             && matches!(budget.spec.min_available, Some(IntOrString::Int(1))))
-        .then(|| replicas(own, 2, model))
+        .then(|| scale_remedy(workload, 2, model))
         .flatten();
-        let is_here = |pod: &&Arc<Pod>| pod.spec.node_name == stuck.node;
-        let pods = shortage::pods_of(own, model);
-        if pods.into_iter().filter(is_here).any(|pod| !pod.is_ready()) {
-            needs.push([Change::Unhealthy { key: key.clone() }]);
-        } else if !has_fallen {
+        let is_on_node = |pod: &&Arc<Pod>| pod.spec.node_name == stuck.node;
+        let pods = shortage::active_pods(workload, model);
+        if pods.into_iter().filter(is_on_node).any(|pod| !pod.is_ready()) {
+            planner.push([RemedyChange::EvictUnhealthy { key: key.clone() }]);
+        } else if !is_degraded {
             let max_unavailable = (status.expected_pods - status.current_healthy).max(0) + 1;
-            needs.push(more.or(Some(Change::Budget { key: key.clone(), max_unavailable })));
+            planner.push(
+                scale_up.or(Some(RemedyChange::Budget { key: key.clone(), max_unavailable })),
+            );
         }
         let (healthy, needed) = (status.current_healthy, status.desired_healthy);
-        let numbers = say!(
+        let numbers = localize!(
             lang,
             Finding::BudgetNumbers,
             healthy = healthy,
@@ -184,30 +220,34 @@ fn why_stuck(trial: &Trial, stuck: &Stuck, needs: &mut Needs, lang: Lang) -> (St
             needed = needed
         );
         let cause = match shortage {
-            Some(why) => format!("{numbers}; {}: {}", own.name(), why.text),
-            None => format!("{numbers}; {}", say!(lang, Finding::BudgetNeverAllows)),
+            Some(shortage) => format!("{numbers}; {}: {}", workload.name(), shortage.text),
+            None => format!("{numbers}; {}", localize!(lang, Finding::BudgetNeverAllows)),
         };
-        told.get_or_insert((say!(lang, Finding::BudgetRefuses, budget = key), cause));
+        explanation.get_or_insert((localize!(lang, Finding::BudgetRefuses, budget = key), cause));
     }
-    told.unwrap_or_else(|| {
-        let pods = movable(&stuck.node, model).into_iter().map(|pod| pod.metadata.key());
-        (say!(lang, Finding::DrainHangs), say!(lang, Finding::PodsStay, pods = listed(pods, lang)))
+    explanation.unwrap_or_else(|| {
+        let pods = evictable_pods(&stuck.node, model).into_iter().map(|pod| pod.metadata.key());
+        (
+            localize!(lang, Finding::DrainHangs),
+            localize!(lang, Finding::PodsStay, pods = format_names(pods, lang)),
+        )
     })
 }
 
-/// The sentence about the workloads that were down for a while.
-pub(super) fn interruptions(outcome: &Outcome, lang: Lang) -> Option<String> {
-    let names = outcome.objects(&[State::Interrupted]);
-    let (count, names) = (names.len(), listed(&names, lang));
-    (count > 0).then(|| say!(lang, Summing::OnTheWay, count = count, names = names))
+/// Lists the workloads that were temporarily down.
+pub(super) fn describe_interruptions(outcome: &ExperimentOutcome, lang: Lang) -> Option<String> {
+    let names = outcome.objects_in_states(&[WorkloadImpact::Interrupted]);
+    let (count, names) = (names.len(), format_names(&names, lang));
+    (count > 0).then(|| localize!(lang, Summing::OnTheWay, count = count, names = names))
 }
 
-/// What every drain takes for granted.
-pub(super) fn assumptions(study: &Study) -> Vec<Assumed> {
+/// The assumptions that all drains share.
+pub(super) fn assumptions(study: &Study) -> Vec<AnswerAssumption> {
     let text = if study.options.force { Assuming::DrainForced } else { Assuming::DrainFlags };
-    let mut all = vec![Assumed::new(say!(study.lang, text), "--force")];
+    let mut assumptions = vec![AnswerAssumption::new(localize!(study.lang, text), "--force")];
     if study.count(Kind::PodDisruptionBudget) == 0 {
-        all.push(Assumed::new(say!(study.lang, Assuming::NoBudgets), "--how"));
+        assumptions
+            .push(AnswerAssumption::new(localize!(study.lang, Assuming::NoBudgets), "--how"));
     }
-    all
+    assumptions
 }

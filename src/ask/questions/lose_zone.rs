@@ -4,44 +4,51 @@ use std::cmp::Reverse;
 use std::sync::Arc;
 
 use crate::api::{Node, Str};
-use crate::ask::answer::{Answer, answers};
-use crate::ask::say;
-use crate::ask::study::{Refusal, Study};
+use crate::ask::answer::{QuestionAnswer, answer_experiments};
+use crate::ask::localize;
+use crate::ask::study::{AskError, Study};
 use crate::ask::survey::zone_of;
 use crate::kernel::OrderedMap;
 use crate::texts::ask::{Asking, Command};
 
-use super::Question;
-use super::losses::Loss;
+use super::QuestionSpec;
+use super::losses::NodeLoss;
 
-pub(super) const QUESTION: Question = Question {
+pub(super) const QUESTION: QuestionSpec = QuestionSpec {
     name: "lose-zone",
     arguments: &["[AD]"],
     about: Asking::LoseZone,
     options: &[],
-    is_a_risk: true,
+    failure_is_risk: true,
     ask,
 };
 
-fn ask(study: &Study, arguments: &[String]) -> Result<Vec<Answer>, Refusal> {
+fn ask(study: &Study, arguments: &[String]) -> Result<Vec<QuestionAnswer>, AskError> {
     let mut zones: OrderedMap<&Str, Vec<Arc<Node>>> = OrderedMap::new();
     for (zone, node) in study.nodes().filter_map(|node| Some((zone_of(node)?, node))) {
         zones.entry(zone).or_default().push(node.clone());
     }
     if zones.is_empty() {
-        return Err(Refusal::Moot(say!(study.lang, Command::NoZones)));
+        return Err(AskError::NotApplicable(localize!(study.lang, Command::NoZones)));
     }
     if let Some(name) = arguments.first() {
-        let known = zones.keys().map(ToString::to_string).collect();
+        let names = zones.keys().map(ToString::to_string).collect();
         zones.retain(|zone, _| zone.as_str() == name);
         if zones.is_empty() {
-            return Err(study.unknown(say!(study.lang, Command::NoZone, name = name), name, known));
+            return Err(study.unknown_name_error(
+                localize!(study.lang, Command::NoZone, name = name),
+                name,
+                names,
+            ));
         }
     }
-    let loss =
-        |(zone, nodes): (&Str, _)| Loss { nodes, zone: Some(zone.clone()), equals: Vec::new() };
-    let losses: Vec<Loss> = zones.into_iter().map(loss).collect();
-    let mut all = answers(study, &losses, study.seeds(3))?;
-    all.sort_by_key(|answer| Reverse(answer.outcome.severity()));
-    Ok(all)
+    let loss = |(zone, nodes): (&Str, _)| NodeLoss {
+        nodes,
+        zone: Some(zone.clone()),
+        equivalents: Vec::new(),
+    };
+    let losses: Vec<NodeLoss> = zones.into_iter().map(loss).collect();
+    let mut results = answer_experiments(study, &losses, study.seed_count(3))?;
+    results.sort_by_key(|answer| Reverse(answer.outcome.severity()));
+    Ok(results)
 }

@@ -1,6 +1,6 @@
 //! The questions: one file each. To add one, write its file and add a line to [`QUESTIONS`].
 //!
-//! `losses` and `drains` hold what several questions share.
+//! `losses` and `drains` contain code that several questions share.
 
 mod drain_all;
 mod drains;
@@ -14,11 +14,11 @@ mod spike;
 
 use crate::texts::ask::Asking;
 
-use super::answer::Answer;
-use super::study::{Refusal, Study};
+use super::answer::QuestionAnswer;
+use super::study::{AskError, Study};
 
-/// All questions, in the order of the help and of the whole report.
-pub const QUESTIONS: &[Question] = &[
+/// All questions, in the order of the help and the full report.
+pub const QUESTIONS: &[QuestionSpec] = &[
     lose_node::QUESTION,
     lose_zone::QUESTION,
     drain_all::QUESTION,
@@ -28,23 +28,22 @@ pub const QUESTIONS: &[Question] = &[
     remove_nodes::QUESTION,
 ];
 
-/// A question. The parser, the help and the whole report all come from it.
+/// The definition of a question, which drives the parser, the help and the full report.
 #[derive(Debug)]
-pub struct Question {
+pub struct QuestionSpec {
     pub name: &'static str,
-    /// Its arguments in the Turkish help; brackets mark an optional one.
+    /// The argument names in the Turkish help. Brackets mark an optional argument.
     pub arguments: &'static [&'static str],
     pub about: Asking,
     /// The options that only some questions take.
     pub options: &'static [&'static str],
-    /// Whether "no" is a risk. If not, it does not decide the exit code of the whole report.
-    pub is_a_risk: bool,
-    pub ask: fn(&Study, &[String]) -> Result<Vec<Answer>, Refusal>,
+    /// Whether "no" indicates a risk and so affects the exit code of the full report.
+    pub failure_is_risk: bool,
+    pub ask: fn(&Study, &[String]) -> Result<Vec<QuestionAnswer>, AskError>,
 }
 
-impl Question {
-    /// How many arguments it cannot do without.
-    pub fn needs(&self) -> usize {
-        self.arguments.iter().filter(|own| !own.starts_with('[')).count()
+impl QuestionSpec {
+    pub fn required_arg_count(&self) -> usize {
+        self.arguments.iter().filter(|arg| !arg.starts_with('[')).count()
     }
 }

@@ -1,285 +1,341 @@
-//! `remove-nodes`: which nodes can go together, and where their pods land.
+//! `remove-nodes`: which nodes can be removed together, and where their pods are rescheduled.
 //!
-//! Simplified: the search is greedy, from the emptiest node on, so a larger set may exist.
+//! Simplified: the search is greedy, starting with the emptiest node, so a larger set may exist.
 
 use std::cmp::Reverse;
 use std::sync::Arc;
 
 use crate::api::well_known_constants::{CPU, MEMORY};
 use crate::api::{Node, Pod, Str};
-use crate::ask::answer::{Answer, Assumed, Experiment, answers};
-use crate::ask::capacity::{self, Amounts};
-use crate::ask::outcome::{Measure, Outcome, State, must_recover, row};
-use crate::ask::remedy::Change;
-use crate::ask::script::quoted;
-use crate::ask::study::{Refusal, Study};
-use crate::ask::survey::{self, Class, is_control_plane, is_ready, natural};
-use crate::ask::trial::{PATIENCE, QUIET, TICK, Trial};
-use crate::ask::{listed, say, shortage};
+use crate::ask::answer::{AnswerAssumption, Experiment, QuestionAnswer, answer_experiments};
+use crate::ask::capacity::{self, MilliResources};
+use crate::ask::outcome::{
+    ExperimentOutcome, OutcomeMetric, WorkloadImpact, must_recover, workload_row,
+};
+use crate::ask::remedy::RemedyChange;
+use crate::ask::script::quote;
+use crate::ask::study::{AskError, Study};
+use crate::ask::survey::{self, WorkloadClass, is_control_plane, is_ready, natural_sort_key};
+use crate::ask::trial::{AskTrial, MAX_WAIT, QUIET_PERIOD, TICK};
+use crate::ask::{format_names, localize, shortage};
 use crate::kernel::OrderedSet;
 use crate::texts::Lang;
 use crate::texts::ask::{Asking, Assuming, Command, Finding, Noting, Summing};
 
-use super::Question;
-use super::drains::{self, Stuck, movable};
-use super::losses::is_doomed;
+use super::QuestionSpec;
+use super::drains::{self, StuckDrain, evictable_pods};
+use super::losses::loses_all_pods;
 
-pub(super) const QUESTION: Question = Question {
+pub(super) const QUESTION: QuestionSpec = QuestionSpec {
     name: "remove-nodes",
     arguments: &[],
     about: Asking::RemoveNodes,
     options: &["selector", "force"],
-    is_a_risk: false,
+    failure_is_risk: false,
     ask,
 };
 
-/// Annotations, each with the value by which a node or a pod asks to stay.
+/// The annotations and values with which a node or pod opts out of scale-down.
 ///
 /// Source: kubernetes/autoscaler:cluster-autoscaler/FAQ.md; kubernetes-sigs/karpenter:pkg/apis/v1/labels.go.
-const STAYS: [(&str, &str); 3] = [
+const SCALE_DOWN_OPT_OUTS: [(&str, &str); 3] = [
     ("cluster-autoscaler.kubernetes.io/scale-down-disabled", "true"),
     ("cluster-autoscaler.kubernetes.io/safe-to-evict", "false"),
     ("karpenter.sh/do-not-disrupt", "true"),
 ];
 
-/// From so many nodes on, those that are likely to go are cordoned together.
-const TOGETHER_MIN: usize = 6;
+/// If at least this many nodes look removable, they are cordoned together.
+const MIN_BATCH_SIZE: usize = 6;
 
-struct Removal {
+struct NodeRemoval {
     /// The candidates, the emptiest first.
     nodes: Vec<Str>,
 }
 
-fn ask(study: &Study, _: &[String]) -> Result<Vec<Answer>, Refusal> {
-    let trial = study.settled(1)?;
+fn ask(study: &Study, _: &[String]) -> Result<Vec<QuestionAnswer>, AskError> {
+    let trial = study.settled_trial(1)?;
     let (model, selector) = (trial.model(), study.options.selector.as_ref());
-    let stays = |meta: &crate::api::ObjectMeta| {
-        STAYS.iter().any(|(key, value)| meta.annotations.get(key).is_some_and(|own| own == value))
+    let opts_out = |meta: &crate::api::ObjectMeta| {
+        SCALE_DOWN_OPT_OUTS
+            .iter()
+            .any(|(key, value)| meta.annotations.get(key).is_some_and(|actual| actual == value))
     };
     let is_candidate = |node: &&Arc<Node>| {
         let name = &node.metadata.name;
-        let mut bound = trial.survey.judged().filter(|own| own.is_bound_to_nodes());
+        let mut bound = trial.survey.evaluated().filter(|workload| workload.is_bound_to_nodes());
         is_ready(node)
             && !is_control_plane(node)
-            && selector.is_none_or(|own| own.matches(&node.metadata.labels))
-            && !stays(&node.metadata)
-            && !movable(name, model).iter().any(|pod| stays(&pod.metadata))
-            && !bound.any(|own| is_doomed(own, |other| other == name))
+            && selector.is_none_or(|selector| selector.matches(&node.metadata.labels))
+            && !opts_out(&node.metadata)
+            && !evictable_pods(name, model).iter().any(|pod| opts_out(&pod.metadata))
+            && !bound.any(|workload| loses_all_pods(workload, |other| other == name))
     };
     let mut nodes: Vec<&Arc<Node>> = study.nodes().filter(is_candidate).collect();
     if nodes.is_empty() || study.nodes().count() < 2 {
-        return Err(Refusal::Moot(say!(study.lang, Command::NoCandidates)));
+        return Err(AskError::NotApplicable(localize!(study.lang, Command::NoCandidates)));
     }
-    nodes.sort_by_cached_key(|node| (fullness(node, trial), natural(&node.metadata.name)));
+    nodes.sort_by_cached_key(|node| {
+        (utilization(node, trial), natural_sort_key(&node.metadata.name))
+    });
     let nodes = nodes.into_iter().map(|node| node.metadata.name.clone()).collect();
-    answers(study, &[Removal { nodes }], study.seeds(1))
+    answer_experiments(study, &[NodeRemoval { nodes }], study.seed_count(1))
 }
 
-/// The greater of the shares of CPU and memory that the node's pods request, in thousandths.
-fn fullness(node: &Node, trial: &Trial) -> i128 {
-    let pods = movable(&node.metadata.name, trial.model());
+/// The requested fraction of the node's CPU or memory, whichever is greater, in thousandths.
+fn utilization(node: &Node, trial: &AskTrial) -> i128 {
+    let pods = evictable_pods(&node.metadata.name, trial.model());
     let share = |name: &Str| {
-        let asked = pods
+        let requested = pods
             .iter()
-            .filter_map(|pod| pod.spec.requests().get(name).map(|own| own.milli_value()));
-        let there = node.status.allocatable.get(name).map_or(0, |own| own.milli_value());
-        (asked.map(i128::from).sum::<i128>() * 1_000).checked_div(there.into()).unwrap_or(0)
+            .filter_map(|pod| pod.spec.requests().get(name).map(|amount| amount.milli_value()));
+        let allocatable =
+            node.status.allocatable.get(name).map_or(0, |amount| amount.milli_value());
+        (requested.map(i128::from).sum::<i128>() * 1_000)
+            .checked_div(allocatable.into())
+            .unwrap_or(0)
     };
     share(&CPU).max(share(&MEMORY))
 }
 
-/// Whether the other nodes together have the room, and some node for each pod; saves hopeless attempts.
-fn may_go(node: &Str, trial: &Trial) -> bool {
+/// A cheap check before a drain: the other nodes have enough total capacity, and each pod fits on one of
+/// them.
+fn pods_fit_elsewhere(node: &Str, trial: &AskTrial) -> bool {
     let model = trial.model();
-    let others = capacity::open_nodes(trial).filter(|own| own.metadata.name != *node);
-    let others: Vec<_> = others.map(|own| (own, Amounts::left_on(own, model, |_| true))).collect();
-    let (mut free, mut asked) = (Amounts::default(), Amounts::default());
-    others.iter().for_each(|(_, left)| free.add(left, 1));
-    let each_fits = movable(node, model).into_iter().all(|pod| {
-        let own = Amounts::of_pod(&pod.spec);
-        asked.add(&own, 1);
-        others.iter().any(|(other, left)| left.holds(&own) > 0 && capacity::suits(other, &pod.spec))
+    let others = capacity::schedulable_nodes(trial).filter(|other| other.metadata.name != *node);
+    let others: Vec<_> =
+        others.map(|other| (other, MilliResources::free_on(other, model, |_| true))).collect();
+    let (mut free, mut requested) = (MilliResources::default(), MilliResources::default());
+    others.iter().for_each(|(_, spare)| free.add(spare, 1));
+    let each_fits = evictable_pods(node, model).into_iter().all(|pod| {
+        let requests = MilliResources::requested_by(&pod.spec);
+        requested.add(&requests, 1);
+        others.iter().any(|(other, spare)| {
+            spare.fit_count(&requests) > 0 && capacity::is_eligible_node(other, &pod.spec)
+        })
     });
-    !others.is_empty() && each_fits && free.holds(&asked) > 0
+    !others.is_empty() && each_fits && free.fit_count(&requested) > 0
 }
 
-/// Whether every workload is as well as before, and no pod waits that did not before.
-fn is_whole(trial: &Trial, study: &Study) -> bool {
+/// Whether every workload is as healthy as before and no new pod is pending.
+fn has_recovered(trial: &AskTrial, study: &Study) -> bool {
     let model = trial.model();
-    let mut judged =
-        trial.survey.judged().filter(|own| !(study.options.force && own.class == Class::Bare));
-    let is_old = |pod: &Pod| trial.watch.hopeless.contains(&pod.metadata.uid) || pod.is_terminal();
-    judged
-        .all(|own| !must_recover(trial, own) || trial.watch.serving(&own.owner) >= own.needs(model))
-        && model.pods_on(&Str::new()).all(is_old)
+    let mut workloads = trial
+        .survey
+        .evaluated()
+        .filter(|workload| !(study.options.force && workload.class == WorkloadClass::Bare));
+    let is_old =
+        |pod: &Pod| trial.watch.initially_unready.contains(&pod.metadata.uid) || pod.is_terminal();
+    workloads.all(|workload| {
+        !must_recover(trial, workload)
+            || trial.watch.serving_count(&workload.owner) >= workload.required_pods(model)
+    }) && model.pods_on(&Str::new()).all(is_old)
 }
 
-/// Drains a node in a fork, and says whether all its pods have found a place.
-fn attempt(
+/// Drains a node in a fork. The flag is true if all its pods were rescheduled.
+fn try_drain(
     study: &Study,
-    trial: &Trial,
+    trial: &AskTrial,
     node: &Str,
-) -> Result<(Trial, Option<Stuck>, bool), Refusal> {
+) -> Result<(AskTrial, Option<StuckDrain>, bool), AskError> {
     let mut fork = trial.clone();
     let stuck = drains::drain(study, &mut fork, node)?;
-    let works = stuck.is_none()
-        && fork.settle((QUIET, PATIENCE), &mut |fork| is_whole(fork, study))
-        && movable(node, fork.model()).is_empty();
-    Ok((fork, stuck, works))
+    let succeeded = stuck.is_none()
+        && fork.settle((QUIET_PERIOD, MAX_WAIT), &mut |fork| has_recovered(fork, study))
+        && evictable_pods(node, fork.model()).is_empty();
+    Ok((fork, stuck, succeeded))
 }
 
 /// Whether a workload that cannot move would lose its last pod with this node.
-fn is_needed(node: &Str, gone: &[Str], trial: &Trial) -> bool {
-    let is_gone = |other: &Str| other == node || gone.contains(other);
-    trial.survey.judged().any(|own| own.is_bound_to_nodes() && is_doomed(own, is_gone))
+fn hosts_last_pod(node: &Str, removed: &[Str], trial: &AskTrial) -> bool {
+    let is_removed = |other: &Str| other == node || removed.contains(other);
+    trial
+        .survey
+        .evaluated()
+        .any(|workload| workload.is_bound_to_nodes() && loses_all_pods(workload, is_removed))
 }
 
-/// Cordons the nodes before it drains them, so that no pod moves twice. Gives those that went before the
-/// first that could not; the rest take pods again.
-fn remove_together(
+/// Cordons all nodes before draining them, so that no pod moves twice. Returns the nodes drained before the
+/// first failure, and uncordons the rest.
+fn remove_batch(
     study: &Study,
-    before: Trial,
+    before: AskTrial,
     nodes: &[Str],
-) -> Result<(Trial, Vec<Str>), Refusal> {
-    let open: Vec<Str> =
-        capacity::open_nodes(&before).map(|own| own.metadata.name.clone()).collect();
-    let each_open = |trial: &mut Trial, step: &str, nodes: &[Str]| -> Result<(), Refusal> {
-        for node in nodes.iter().filter(|node| open.contains(node)) {
-            trial.act(study, format!("{step}({})", quoted(node)), String::new())?;
+) -> Result<(AskTrial, Vec<Str>), AskError> {
+    let schedulable: Vec<Str> =
+        capacity::schedulable_nodes(&before).map(|node| node.metadata.name.clone()).collect();
+    let apply_step = |trial: &mut AskTrial, step: &str, nodes: &[Str]| -> Result<(), AskError> {
+        for node in nodes.iter().filter(|node| schedulable.contains(node)) {
+            trial.schedule_step(study, format!("{step}({})", quote(node)), String::new())?;
             trial.wait(TICK);
         }
         Ok(())
     };
     let (mut trial, mut count) = (before.clone(), 0);
-    each_open(&mut trial, "cordon", nodes)?;
+    apply_step(&mut trial, "cordon", nodes)?;
     for node in nodes {
-        let (fork, _, true) = attempt(study, &trial, node)? else { break };
+        let (fork, _, true) = try_drain(study, &trial, node)? else { break };
         (trial, count) = (fork, count + 1);
     }
     if count == 0 {
         return Ok((before, Vec::new()));
     }
-    let (gone, rest) = nodes.split_at(count);
-    each_open(&mut trial, "uncordon", rest)?;
+    let (removed, rest) = nodes.split_at(count);
+    apply_step(&mut trial, "uncordon", rest)?;
     trial.wait(TICK);
-    Ok((trial, gone.to_vec()))
+    Ok((trial, removed.to_vec()))
 }
 
-impl Removal {
+impl NodeRemoval {
     /// The first candidates whose pods fit, by their requests, on the nodes that are tried last.
-    fn likely_to_go(&self, trial: &Trial) -> Vec<Str> {
+    fn likely_removable(&self, trial: &AskTrial) -> Vec<Str> {
         let model = trial.model();
-        let left = |node| (node, Amounts::left_on(node, model, |_| true));
-        let mut others: Vec<(&Node, Amounts)> =
-            capacity::open_nodes(trial).map(|own| left(&**own)).collect();
-        let place = |node: &Node| self.nodes.iter().position(|own| *own == node.metadata.name);
-        others.sort_by_cached_key(|(node, _)| Reverse(place(node).unwrap_or(usize::MAX)));
-        let (mut likely, mut takers) = (Vec::new(), OrderedSet::new());
+        let spare = |node| (node, MilliResources::free_on(node, model, |_| true));
+        let mut others: Vec<(&Node, MilliResources)> =
+            capacity::schedulable_nodes(trial).map(|node| spare(&**node)).collect();
+        let position = |node: &Node| self.nodes.iter().position(|name| *name == node.metadata.name);
+        others.sort_by_cached_key(|(node, _)| Reverse(position(node).unwrap_or(usize::MAX)));
+        let (mut likely, mut targets) = (Vec::new(), OrderedSet::new());
         for node in &self.nodes {
-            if takers.contains(node) || is_needed(node, &likely, trial) {
+            if targets.contains(node) || hosts_last_pod(node, &likely, trial) {
                 break;
             }
-            others.retain(|(own, _)| own.metadata.name != *node);
-            for pod in movable(node, model) {
-                let asked = Amounts::of_pod(&pod.spec);
-                let takes = |(own, left): &&mut (&Node, Amounts)| {
-                    left.holds(&asked) > 0 && capacity::suits(own, &pod.spec)
+            others.retain(|(other, _)| other.metadata.name != *node);
+            for pod in evictable_pods(node, model) {
+                let requested = MilliResources::requested_by(&pod.spec);
+                let fits = |(other, spare): &&mut (&Node, MilliResources)| {
+                    spare.fit_count(&requested) > 0 && capacity::is_eligible_node(other, &pod.spec)
                 };
-                let Some((taker, left)) = others.iter_mut().find(takes) else { return likely };
-                left.add(&asked, -1);
-                takers.insert(taker.metadata.name.clone());
+                let Some((target, spare)) = others.iter_mut().find(fits) else { return likely };
+                spare.add(&requested, -1);
+                targets.insert(target.metadata.name.clone());
             }
             likely.push(node.clone());
         }
         likely
     }
 
-    /// The answer where no node can go: the attempt with the emptiest one.
-    fn refuse(&self, study: &Study, trial: &Trial) -> Result<Outcome, Refusal> {
+    /// Builds the outcome when no node can be removed, from an attempt to drain the emptiest.
+    fn explain_none_removable(
+        &self,
+        study: &Study,
+        trial: &AskTrial,
+    ) -> Result<ExperimentOutcome, AskError> {
         let lang = study.lang;
-        let node = self.nodes.iter().find(|node| may_go(node, trial)).or(self.nodes.first());
+        let node =
+            self.nodes.iter().find(|node| pods_fit_elsewhere(node, trial)).or(self.nodes.first());
         let node = node.cloned().unwrap_or_default();
-        let (mut trial, stuck, _) = attempt(study, trial, &node)?;
-        trial.come_to_rest();
+        let (mut trial, stuck, _) = try_drain(study, trial, &node)?;
+        trial.run_until_settled();
         let drained: Vec<Str> = stuck.is_none().then(|| node.clone()).into_iter().collect();
-        let mut outcome = drains::judge(study, &mut trial, &drained, stuck.as_ref())?;
+        let mut outcome = drains::evaluate_drains(study, &mut trial, &drained, stuck.as_ref())?;
         if outcome.status == crate::lab::Status::Passed {
-            // What stands in the way is no judged workload: a Job, or a pod that returns to the node.
-            return Err(Refusal::Moot(say!(lang, Command::NothingRemovable, node = node)));
+            // The blocker is not an evaluated workload: it is a Job, or a pod that returns to the node.
+            return Err(AskError::NotApplicable(localize!(
+                lang,
+                Command::NothingRemovable,
+                node = node
+            )));
         }
-        drains::explain(&trial, &mut outcome, stuck.as_ref(), &[], lang);
-        outcome.remedies.retain(|own| !matches!(own, Change::Nodes { .. }));
-        outcome.summary = say!(lang, Summing::NoneCanGo, node = node);
-        outcome.measure = Some((Measure::NodesRemoved, 0));
+        drains::explain_failure(&trial, &mut outcome, stuck.as_ref(), &[], lang);
+        outcome.remedies.retain(|remedy| !matches!(remedy, RemedyChange::Nodes { .. }));
+        outcome.summary = localize!(lang, Summing::NoneCanGo, node = node);
+        outcome.measure = Some((OutcomeMetric::NodesRemoved, 0));
         Ok(outcome)
     }
 }
 
-impl Experiment for Removal {
+impl Experiment for NodeRemoval {
     fn title(&self, lang: Lang) -> String {
-        say!(lang, Asking::RemoveTitle)
+        localize!(lang, Asking::RemoveTitle)
     }
 
-    fn words(&self) -> Vec<String> {
+    fn args(&self) -> Vec<String> {
         vec![QUESTION.name.to_owned()]
     }
 
-    fn play(&self, study: &Study, mut trial: Trial) -> Result<Outcome, Refusal> {
-        let (lang, mut gone) = (study.lang, Vec::<Str>::new());
-        let likely = self.likely_to_go(&trial);
-        if likely.len() >= TOGETHER_MIN {
-            (trial, gone) = remove_together(study, trial, &likely)?;
+    fn run(&self, study: &Study, mut trial: AskTrial) -> Result<ExperimentOutcome, AskError> {
+        let (lang, mut removed) = (study.lang, Vec::<Str>::new());
+        let likely = self.likely_removable(&trial);
+        if likely.len() >= MIN_BATCH_SIZE {
+            (trial, removed) = remove_batch(study, trial, &likely)?;
         }
         for node in &self.nodes {
-            if gone.contains(node) || is_needed(node, &gone, &trial) || !may_go(node, &trial) {
+            if removed.contains(node)
+                || hosts_last_pod(node, &removed, &trial)
+                || !pods_fit_elsewhere(node, &trial)
+            {
                 continue;
             }
-            if let (fork, _, true) = attempt(study, &trial, node)? {
+            if let (fork, _, true) = try_drain(study, &trial, node)? {
                 trial = fork;
-                gone.push(node.clone());
+                removed.push(node.clone());
             }
         }
-        if gone.is_empty() {
-            return self.refuse(study, &trial);
+        if removed.is_empty() {
+            return self.explain_none_removable(study, &trial);
         }
-        trial.come_to_rest();
-        let mut outcome = drains::judge(study, &mut trial, &gone, None)?;
-        drains::explain(&trial, &mut outcome, None, &[], lang);
+        trial.run_until_settled();
+        let mut outcome = drains::evaluate_drains(study, &mut trial, &removed, None)?;
+        drains::explain_failure(&trial, &mut outcome, None, &[], lang);
         outcome.remedies.clear();
-        gone.sort_by_key(|node| natural(node));
-        add_moves(&trial, &gone, &mut outcome, lang);
-        let all = survey::nodes(trial.model()).count();
-        let can_go =
-            say!(lang, Summing::CanGo, count = gone.len(), all = all, names = gone.join(", "));
-        let parts = [can_go].into_iter().chain(drains::interruptions(&outcome, lang));
+        removed.sort_by_key(|node| natural_sort_key(node));
+        add_moved_workloads(&trial, &removed, &mut outcome, lang);
+        let total = survey::nodes(trial.model()).count();
+        let removable = localize!(
+            lang,
+            Summing::CanGo,
+            count = removed.len(),
+            all = total,
+            names = removed.join(", ")
+        );
+        let parts = [removable].into_iter().chain(drains::describe_interruptions(&outcome, lang));
         outcome.summary = parts.collect::<Vec<_>>().join(" ");
-        outcome.measure = Some((Measure::NodesRemoved, gone.len() as u64));
-        outcome.notes.push(say!(lang, Noting::NoReserve));
+        outcome.measure = Some((OutcomeMetric::NodesRemoved, removed.len() as u64));
+        outcome.notes.push(localize!(lang, Noting::NoReserve));
         Ok(outcome)
     }
 
-    fn assumptions(&self, study: &Study) -> Vec<Assumed> {
-        let text = say!(study.lang, Assuming::Candidates, count = self.nodes.len());
-        [Assumed::new(text, "--selector")].into_iter().chain(drains::assumptions(study)).collect()
+    fn assumptions(&self, study: &Study) -> Vec<AnswerAssumption> {
+        let text = localize!(study.lang, Assuming::Candidates, count = self.nodes.len());
+        [AnswerAssumption::new(text, "--selector")]
+            .into_iter()
+            .chain(drains::assumptions(study))
+            .collect()
     }
 }
 
-/// A row for each workload that had pods on the nodes that go.
-fn add_moves(trial: &Trial, gone: &[Str], outcome: &mut Outcome, lang: Lang) {
-    for own in trial.survey.workloads.values().filter(|own| own.class == Class::Replicated) {
-        let left: Vec<&Arc<Pod>> =
-            own.pods.iter().filter(|pod| gone.contains(&pod.spec.node_name)).collect();
+/// Adds a row for each workload that had pods on the removed nodes.
+fn add_moved_workloads(
+    trial: &AskTrial,
+    removed: &[Str],
+    outcome: &mut ExperimentOutcome,
+    lang: Lang,
+) {
+    for workload in trial
+        .survey
+        .workloads
+        .values()
+        .filter(|workload| workload.class == WorkloadClass::Replicated)
+    {
+        let evicted: Vec<&Arc<Pod>> =
+            workload.pods.iter().filter(|pod| removed.contains(&pod.spec.node_name)).collect();
         let is_new =
-            |pod: &&Arc<Pod>| own.pods.iter().all(|old| old.metadata.uid != pod.metadata.uid);
-        let came = shortage::pods_of(own, trial.model()).into_iter().filter(is_new);
+            |pod: &&Arc<Pod>| workload.pods.iter().all(|old| old.metadata.uid != pod.metadata.uid);
+        let replacements =
+            shortage::active_pods(workload, trial.model()).into_iter().filter(is_new);
         let to: OrderedSet<&Str> =
-            came.map(|pod| &pod.spec.node_name).filter(|it| !it.is_empty()).collect();
-        let from: OrderedSet<&Str> = left.iter().map(|pod| &pod.spec.node_name).collect();
+            replacements.map(|pod| &pod.spec.node_name).filter(|name| !name.is_empty()).collect();
+        let from: OrderedSet<&Str> = evicted.iter().map(|pod| &pod.spec.node_name).collect();
         if !from.is_empty() && !to.is_empty() {
             let to = to.into_iter().map(Str::as_str).collect::<Vec<_>>().join(", ");
-            let text =
-                say!(lang, Finding::Moves, count = left.len(), from = listed(from, lang), to = to);
-            outcome.rows.push(row(trial, own, State::Moved, text));
+            let text = localize!(
+                lang,
+                Finding::Moves,
+                count = evicted.len(),
+                from = format_names(from, lang),
+                to = to
+            );
+            outcome.rows.push(workload_row(trial, workload, WorkloadImpact::Moved, text));
         }
     }
 }

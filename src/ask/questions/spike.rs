@@ -1,321 +1,397 @@
 //! `spike NAME FACTOR`: whether the autoscalers cope with more load, and what stops them.
 //!
-//! A dump shows how far the autoscaler's metric is from its target, but not the requests behind it. So
-//! the scenario gives the autoscaler one metric in its place: the load, in percent of one pod's target.
+//! A dump shows how far the autoscaler's metric is from its target, but not the traffic that causes it. So
+//! the scenario substitutes a single metric: the load, as a percentage of one pod's target.
 
 use serde_json::{Value, json};
 
 use crate::api::well_known_constants::CPU;
 use crate::api::{HorizontalPodAutoscaler, Kind, ObjectKey, PodSpec, Quantity, Resource as _};
-use crate::ask::answer::{Answer, Assumed, Experiment, answers};
-use crate::ask::outcome::{Measure, Outcome, all_recover, with_pending};
-use crate::ask::remedy::{Change, Needs, replicas, scaler_of};
-use crate::ask::script::patch;
-use crate::ask::study::{Refusal, Study};
-use crate::ask::survey::{self, Owner, SCALABLE, Workload};
-use crate::ask::trial::{PATIENCE, QUIET, Subject, Trial};
-use crate::ask::{duration, say, shortage};
+use crate::ask::answer::{AnswerAssumption, Experiment, QuestionAnswer, answer_experiments};
+use crate::ask::outcome::{
+    ExperimentOutcome, OutcomeMetric, recovery_expectations, with_pending_pods_check,
+};
+use crate::ask::remedy::{RemedyChange, RemedyPlanner, find_hpa, scale_remedy};
+use crate::ask::script::patch_step;
+use crate::ask::study::{AskError, Study};
+use crate::ask::survey::{self, SCALABLE, SurveyedWorkload, WorkloadId};
+use crate::ask::trial::{AskTrial, CheckSubject, MAX_WAIT, QUIET_PERIOD};
+use crate::ask::{format_duration, localize, shortage};
 use crate::kernel::Span;
 use crate::scenario::scalar_types::Rps;
 use crate::texts::ask::{Asking, Assuming, Command, Finding, Noting, Summing};
 use crate::texts::{Lang, decimal};
 
-use super::Question;
+use super::QuestionSpec;
 
-pub(super) const QUESTION: Question = Question {
+pub(super) const QUESTION: QuestionSpec = QuestionSpec {
     name: "spike",
     arguments: &["AD", "KAT"],
     about: Asking::Spike,
     options: &["load"],
-    is_a_risk: true,
+    failure_is_risk: true,
     ask,
 };
 
-/// The greatest factor, in thousandths.
-const FACTOR_MAX: u64 = 100_000;
-/// An autoscaler is content up to so many percent of its target.
+/// The maximum load factor, in thousandths.
+const MAX_FACTOR: u64 = 100_000;
+/// An autoscaler does not scale up until the metric exceeds this percentage of its target.
 ///
 /// Source: kubernetes/kubernetes:pkg/controller/podautoscaler/config/v1alpha1/defaults.go (tolerance 0.1).
-const TOLERATED: u64 = 110;
-/// The sources of metrics, as an autoscaler's fields call them.
-const SOURCES: [&str; 5] = ["resource", "containerResource", "pods", "object", "external"];
+const TOLERATED_PERCENT: u64 = 110;
+/// The field names of the HorizontalPodAutoscaler metric sources.
+const METRIC_SOURCES: [&str; 5] = ["resource", "containerResource", "pods", "object", "external"];
 
 struct Spike {
-    of: Owner,
+    owner: WorkloadId,
     factor: String,
-    /// What each pod carries before the spike, and all together during it, in percent of one pod's target.
+    /// The load per pod before the spike. `total` is the combined load during it. Both are percentages of one
+    /// pod's target.
     load: u64,
     total: u64,
-    scaler: Result<Scaler, String>,
+    hpa: Result<AutoscalerInfo, String>,
 }
 
-/// An autoscaler that sees the load.
-struct Scaler {
+/// An autoscaler whose metric responds to the load.
+struct AutoscalerInfo {
     key: ObjectKey,
     metric: String,
     /// The load, if the dump has a measurement.
     measured: Option<u64>,
-    /// The most that a pod's CPU limit lets it report.
+    /// The maximum load that a pod can report under its CPU limit.
     ceiling: Option<u64>,
-    /// How long it may wait between two steps up.
+    /// The longest delay between two scale-up steps.
     pause: Span,
 }
 
-fn ask(study: &Study, arguments: &[String]) -> Result<Vec<Answer>, Refusal> {
+fn ask(study: &Study, arguments: &[String]) -> Result<Vec<QuestionAnswer>, AskError> {
     let lang = study.lang;
-    let [name, factor] = [0, 1].map(|place| arguments.get(place).map_or("", String::as_str));
-    let written = factor.trim_end_matches(['x', '×']).replace(',', ".");
-    let thousandths = written
+    let [name, factor] = [0, 1].map(|index| arguments.get(index).map_or("", String::as_str));
+    let normalized = factor.trim_end_matches(['x', '×']).replace(',', ".");
+    let thousandths = normalized
         .parse::<Rps>()
         .ok()
-        .map(|own| own.0)
-        .filter(|own| (1_001..=FACTOR_MAX).contains(own));
-    let thousandths =
-        thousandths.ok_or_else(|| Refusal::Usage(say!(lang, Command::BadFactor, word = factor)))?;
-    let workload = study.workload(name, &SCALABLE)?;
-    let scaler = scaler(study, workload);
-    let measured = scaler.as_ref().ok().and_then(|own| own.measured);
+        .map(|value| value.0)
+        .filter(|value| (1_001..=MAX_FACTOR).contains(value));
+    let thousandths = thousandths
+        .ok_or_else(|| AskError::Usage(localize!(lang, Command::BadFactor, word = factor)))?;
+    let workload = study.find_workload(name, &SCALABLE)?;
+    let hpa = find_autoscaler(study, workload);
+    let measured = hpa.as_ref().ok().and_then(|hpa| hpa.measured);
     let load = study.options.load.or(measured).unwrap_or(100);
     let total =
-        (workload.wanted as u64).saturating_mul(load).saturating_mul(thousandths).div_ceil(1_000);
+        (workload.desired as u64).saturating_mul(load).saturating_mul(thousandths).div_ceil(1_000);
     if total == 0 {
-        return Err(Refusal::Moot(say!(lang, Command::NoLoad, object = workload.name())));
+        return Err(AskError::NotApplicable(localize!(
+            lang,
+            Command::NoLoad,
+            object = workload.name()
+        )));
     }
-    let spike = Spike { of: workload.owner.clone(), factor: written, load, total, scaler };
-    answers(study, &[spike], study.seeds(3))
+    let spike = Spike { owner: workload.owner.clone(), factor: normalized, load, total, hpa };
+    answer_experiments(study, &[spike], study.seed_count(3))
 }
 
-/// The workload's autoscaler as the dump has it, or why nothing would notice the load.
-fn scaler(study: &Study, workload: &Workload) -> Result<Scaler, String> {
+/// Returns the workload's autoscaler from the dump, or the reason why none would react to the load.
+fn find_autoscaler(study: &Study, workload: &SurveyedWorkload) -> Result<AutoscalerInfo, String> {
     let (lang, (kind, key)) = (study.lang, &workload.owner);
-    let mut all = study
+    let mut hpas = study
         .snapshot()
         .objects
         .iter()
-        .filter_map(|own| Some((own, HorizontalPodAutoscaler::of(own)?)));
-    let found = all.find(|(_, own)| {
-        let target = &own.spec.scale_target_ref;
-        own.metadata.namespace == key.namespace && target.kind == *kind && target.name == key.name
+        .filter_map(|object| Some((object, HorizontalPodAutoscaler::of(object)?)));
+    let found = hpas.find(|(_, hpa)| {
+        let target = &hpa.spec.scale_target_ref;
+        hpa.metadata.namespace == key.namespace && target.kind == *kind && target.name == key.name
     });
-    let Some((object, scaler)) = found else { return Err(say!(lang, Finding::NoScaler)) };
-    let blind = |why: &str| {
-        Err(say!(lang, Finding::BlindScaler, scaler = scaler.metadata.key(), why = why))
+    let Some((object, hpa)) = found else { return Err(localize!(lang, Finding::NoScaler)) };
+    let no_metrics = |reason: &str| {
+        Err(localize!(lang, Finding::BlindScaler, scaler = hpa.metadata.key(), why = reason))
     };
-    let active = scaler.status.conditions.get("ScalingActive");
-    if let Some(own) = active.filter(|_| !scaler.status.conditions.is_true("ScalingActive")) {
-        return blind(&format!("{}: {}", own.reason, own.message));
+    let active = hpa.status.conditions.get("ScalingActive");
+    if let Some(condition) = active.filter(|_| !hpa.status.conditions.is_true("ScalingActive")) {
+        return no_metrics(&format!("{}: {}", condition.reason, condition.message));
     }
     let (json, spec) = (object.to_json(), workload.pods.first().map(|pod| &*pod.spec));
     let metrics = json["spec"]["metrics"].as_array().into_iter().flatten();
-    let metrics = metrics.filter_map(|own| SOURCES.iter().find_map(|it| Some((*it, own.get(it)?))));
-    let lacks_requests = |(source, own): &(&str, &Value)| {
-        let mut containers = spec.into_iter().flat_map(|spec| spec.containers.iter());
-        let name = own["name"].as_str().unwrap_or_default();
-        *source == "resource"
-            && own["target"]["averageUtilization"].is_number()
-            && containers.any(|it| !it.resources.requests.contains_key(name))
-    };
-    let usable = metrics.filter(|own| !lacks_requests(own)).map(|(source, own)| {
-        let name = own["name"].as_str().or(own["metric"]["name"].as_str()).unwrap_or_default();
-        // Memory seldom follows the load, so any other metric comes first.
-        (name != "memory", measured(source, own, &json["status"]), name, own)
+    let metrics = metrics.filter_map(|metric| {
+        METRIC_SOURCES.iter().find_map(|source| Some((*source, metric.get(source)?)))
     });
-    let Some((_, measured, metric, own)) = usable.max_by_key(|own| (own.0, own.1)) else {
-        return blind(&say!(lang, Finding::NoRequests));
+    let lacks_requests = |(source, metric): &(&str, &Value)| {
+        let mut containers = spec.into_iter().flat_map(|spec| spec.containers.iter());
+        let name = metric["name"].as_str().unwrap_or_default();
+        *source == "resource"
+            && metric["target"]["averageUtilization"].is_number()
+            && containers.any(|container| !container.resources.requests.contains_key(name))
     };
-    let up = &json["spec"]["behavior"]["scaleUp"];
-    let periods = up["policies"]
+    let usable = metrics.filter(|metric| !lacks_requests(metric)).map(|(source, metric)| {
+        let name =
+            metric["name"].as_str().or(metric["metric"]["name"].as_str()).unwrap_or_default();
+        // Memory rarely tracks load, so prefer any other metric.
+        (name != "memory", current_metric_percent(source, metric, &json["status"]), name, metric)
+    });
+    let Some((_, measured, metric, metric_spec)) = usable.max_by_key(|entry| (entry.0, entry.1))
+    else {
+        return no_metrics(&localize!(lang, Finding::NoRequests));
+    };
+    let scale_up = &json["spec"]["behavior"]["scaleUp"];
+    let periods = scale_up["policies"]
         .as_array()
         .into_iter()
         .flatten()
-        .filter_map(|it| it["periodSeconds"].as_u64());
+        .filter_map(|policy| policy["periodSeconds"].as_u64());
     let pause = periods
         .max()
         .unwrap_or(0)
-        .saturating_add(up["stabilizationWindowSeconds"].as_u64().unwrap_or(0));
-    let ceiling = spec.filter(|_| metric == "cpu").and_then(|spec| ceiling(spec, &own["target"]));
-    let pause = Span::secs(pause.min(PATIENCE.as_secs()));
-    Ok(Scaler { key: scaler.metadata.key(), metric: metric.to_owned(), measured, ceiling, pause })
+        .saturating_add(scale_up["stabilizationWindowSeconds"].as_u64().unwrap_or(0));
+    let ceiling = spec
+        .filter(|_| metric == "cpu")
+        .and_then(|spec| cpu_limit_percent(spec, &metric_spec["target"]));
+    let pause = Span::secs(pause.min(MAX_WAIT.as_secs()));
+    Ok(AutoscalerInfo {
+        key: hpa.metadata.key(),
+        metric: metric.to_owned(),
+        measured,
+        ceiling,
+        pause,
+    })
 }
 
-/// A number or a quantity, in thousandths.
-fn amount(value: &Value) -> Option<u128> {
+/// Parses a number or a quantity into thousandths.
+fn parse_milli(value: &Value) -> Option<u128> {
     let text = value.as_str().map_or_else(|| value.to_string(), str::to_owned);
     u128::try_from(text.parse::<Quantity>().ok()?.milli_value()).ok()
 }
 
 /// The last measurement of a metric, in percent of its target.
-fn measured(source: &str, metric: &Value, status: &Value) -> Option<u64> {
-    let mut all = status["currentMetrics"].as_array()?.iter().map(|own| &own[source]);
-    let is_it = |own: &&Value| {
-        own["name"] == metric["name"] && own["metric"]["name"] == metric["metric"]["name"]
+fn current_metric_percent(source: &str, metric: &Value, status: &Value) -> Option<u64> {
+    let mut entries = status["currentMetrics"].as_array()?.iter().map(|entry| &entry[source]);
+    let is_match = |entry: &&Value| {
+        entry["name"] == metric["name"] && entry["metric"]["name"] == metric["metric"]["name"]
     };
-    let current = &all.find(is_it)?["current"];
+    let current = &entries.find(is_match)?["current"];
     ["averageUtilization", "averageValue", "value"].into_iter().find_map(|field| {
-        let target = amount(&metric["target"][field]).filter(|own| *own > 0)?;
-        u64::try_from((amount(&current[field])? * 100).div_ceil(target)).ok()
+        let target = parse_milli(&metric["target"][field]).filter(|target| *target > 0)?;
+        u64::try_from((parse_milli(&current[field])? * 100).div_ceil(target)).ok()
     })
 }
 
 /// A pod's CPU limit in percent of the target, if every container has one.
-fn ceiling(spec: &PodSpec, target: &Value) -> Option<u64> {
-    let milli = |own: &Quantity| u128::try_from(own.milli_value()).ok();
-    let limits = spec.containers.iter().map(|own| own.resources.limits.get(&CPU).and_then(milli));
+fn cpu_limit_percent(spec: &PodSpec, target: &Value) -> Option<u64> {
+    let milli = |amount: &Quantity| u128::try_from(amount.milli_value()).ok();
+    let limits = spec
+        .containers
+        .iter()
+        .map(|container| container.resources.limits.get(&CPU).and_then(milli));
     let limit: u128 = limits.sum::<Option<u128>>()?;
-    let of_request = || {
-        Some(milli(spec.requests().get(&CPU)?)? * amount(&target["averageUtilization"])? / 100_000)
+    let from_request = || {
+        Some(
+            milli(spec.requests().get(&CPU)?)? * parse_milli(&target["averageUtilization"])?
+                / 100_000,
+        )
     };
-    u64::try_from((limit * 100).checked_div(amount(&target["averageValue"]).or_else(of_request)?)?)
-        .ok()
+    u64::try_from(
+        (limit * 100).checked_div(parse_milli(&target["averageValue"]).or_else(from_request)?)?,
+    )
+    .ok()
 }
 
 impl Spike {
-    /// How many pods carry the load with so many percent each.
-    fn pods(&self, each: u64) -> usize {
-        usize::try_from(self.total.div_ceil(each)).unwrap_or(usize::MAX)
+    /// The number of pods needed if each handles `load_per_pod` percent of the target.
+    fn pods_needed(&self, load_per_pod: u64) -> usize {
+        usize::try_from(self.total.div_ceil(load_per_pod)).unwrap_or(usize::MAX)
     }
 
-    /// Raises the load, and plays until enough pods serve or nothing moves any more.
-    fn strike(&self, study: &Study, trial: &mut Trial, scaler: &Scaler) -> Result<(), Refusal> {
+    /// Raises the load and runs until enough pods are serving or progress stops.
+    fn raise_load(
+        &self,
+        study: &Study,
+        trial: &mut AskTrial,
+        hpa: &AutoscalerInfo,
+    ) -> Result<(), AskError> {
         let target = json!({"type": "AverageValue", "averageValue": "100"});
         let metric =
             json!({"type": "Pods", "pods": {"metric": {"name": "load"}, "target": target}});
-        let words = patch(
+        let step = patch_step(
             Kind::HorizontalPodAutoscaler,
-            &scaler.key,
+            &hpa.key,
             "merge",
             &json!({"spec": {"metrics": [metric]}}),
         );
-        trial.act(study, words, say!(study.lang, Noting::LoadMetric, metric = scaler.metric))?;
-        let reported = |trial: &Trial| {
-            let most = scaler
-                .ceiling
-                .map(|own| own.saturating_mul(trial.watch.serving(&self.of).max(1) as u64));
-            self.total.min(most.unwrap_or(u64::MAX)).min(u32::MAX.into())
+        trial.schedule_step(
+            study,
+            step,
+            localize!(study.lang, Noting::LoadMetric, metric = hpa.metric),
+        )?;
+        let reported = |trial: &AskTrial| {
+            let max = hpa.ceiling.map(|limit| {
+                limit.saturating_mul(trial.watch.serving_count(&self.owner).max(1) as u64)
+            });
+            self.total.min(max.unwrap_or(u64::MAX)).min(u32::MAX.into())
         };
-        let is_enough = |trial: &Trial| trial.watch.serving(&self.of) >= self.pods(TOLERATED);
+        let is_enough = |trial: &AskTrial| {
+            trial.watch.serving_count(&self.owner) >= self.pods_needed(TOLERATED_PERCENT)
+        };
         loop {
             let value = reported(trial);
-            trial.act(study, format!("set_metric(\"load\", {value})"), String::new())?;
-            let quiet = QUIET + QUIET + scaler.pause;
-            let goes_on = trial
-                .settle((quiet, PATIENCE), &mut |own| is_enough(own) || reported(own) != value);
-            if !goes_on || is_enough(trial) || trial.since_begin(trial.now()) > PATIENCE {
+            trial.schedule_step(study, format!("set_metric(\"load\", {value})"), String::new())?;
+            let quiet = QUIET_PERIOD + QUIET_PERIOD + hpa.pause;
+            let progressed = trial.settle((quiet, MAX_WAIT), &mut |trial| {
+                is_enough(trial) || reported(trial) != value
+            });
+            if !progressed || is_enough(trial) || trial.elapsed_at(trial.now()) > MAX_WAIT {
                 return Ok(());
             }
         }
     }
 
-    fn explain(&self, trial: &Trial, own: &Workload, outcome: &mut Outcome, lang: Lang) {
-        let (model, mut needs, ideal) = (trial.model(), Needs::default(), self.pods(100));
-        if outcome.fails(own) {
-            let wanted = survey::wanted(&self.of, model).unwrap_or(0);
-            let shortage =
-                shortage::of(trial, own, lang).filter(|_| trial.watch.serving(&self.of) < wanted);
-            let most = scaler_of(&self.of, model)
-                .map_or(0, |it| usize::try_from(it.spec.max_replicas).unwrap_or(0));
-            let mut causes: Vec<String> = shortage.iter().map(|why| why.text.clone()).collect();
-            match &self.scaler {
-                Err(why) => {
-                    causes.push(why.clone());
-                    needs.push(replicas(own, ideal, model));
+    fn explain_failure(
+        &self,
+        trial: &AskTrial,
+        workload: &SurveyedWorkload,
+        outcome: &mut ExperimentOutcome,
+        lang: Lang,
+    ) {
+        let (model, mut planner, ideal) =
+            (trial.model(), RemedyPlanner::default(), self.pods_needed(100));
+        if outcome.has_failed_workload(workload) {
+            let desired = survey::desired_replicas(&self.owner, model).unwrap_or(0);
+            let shortage = shortage::diagnose(trial, workload, lang)
+                .filter(|_| trial.watch.serving_count(&self.owner) < desired);
+            let max = find_hpa(&self.owner, model)
+                .map_or(0, |hpa| usize::try_from(hpa.spec.max_replicas).unwrap_or(0));
+            let mut causes: Vec<String> =
+                shortage.iter().map(|shortage| shortage.text.clone()).collect();
+            match &self.hpa {
+                Err(reason) => {
+                    causes.push(reason.clone());
+                    planner.push(scale_remedy(workload, ideal, model));
                 }
-                Ok(scaler) if most < self.pods(TOLERATED) => {
-                    causes.push(say!(lang, Finding::AtMaximum, scaler = scaler.key, count = most));
-                    needs.push([Change::MaxReplicas { scaler: scaler.key.clone(), count: ideal }]);
+                Ok(hpa) if max < self.pods_needed(TOLERATED_PERCENT) => {
+                    causes.push(localize!(lang, Finding::AtMaximum, scaler = hpa.key, count = max));
+                    planner
+                        .push([RemedyChange::MaxReplicas { hpa: hpa.key.clone(), count: ideal }]);
                 }
-                Ok(scaler) if causes.is_empty() => {
-                    causes.push(say!(lang, Finding::ScalerRests, scaler = scaler.key))
+                Ok(hpa) if causes.is_empty() => {
+                    causes.push(localize!(lang, Finding::ScalerRests, scaler = hpa.key))
                 }
                 Ok(_) => {}
             }
-            let (ready, record) = (trial.watch.serving(&self.of), trial.watch.record(&self.of));
-            shortage
-                .iter()
-                .for_each(|why| needs.add(trial, (&self.of, why), ideal.saturating_sub(ready)));
-            let at = shortage.and_then(|why| why.since).or(record.and_then(|it| it.last_gain));
-            let text = say!(lang, Finding::StopsAt, ready = ready, needed = self.pods(TOLERATED));
-            outcome.breaks(
+            let (ready, record) =
+                (trial.watch.serving_count(&self.owner), trial.watch.record(&self.owner));
+            shortage.iter().for_each(|shortage| {
+                planner.add_shortage(trial, (&self.owner, shortage), ideal.saturating_sub(ready))
+            });
+            let at = shortage
+                .and_then(|shortage| shortage.since)
+                .or(record.and_then(|record| record.last_gain));
+            let text = localize!(
+                lang,
+                Finding::StopsAt,
+                ready = ready,
+                needed = self.pods_needed(TOLERATED_PERCENT)
+            );
+            outcome.record_failure(
                 trial,
-                (at.unwrap_or(trial.begins), own.name()),
+                (at.unwrap_or(trial.start), workload.name()),
                 text,
                 causes.join("; "),
             );
         }
-        let others = trial.survey.judged().filter(|it| it.owner != self.of && outcome.fails(it));
+        let others = trial
+            .survey
+            .evaluated()
+            .filter(|other| other.owner != self.owner && outcome.has_failed_workload(other));
         for other in others.collect::<Vec<_>>() {
-            let shortage = outcome.lacks_pods(trial, other, lang);
-            needs.add(trial, (&other.owner, &shortage), shortage.unschedulable.len());
+            let shortage = outcome.record_shortage(trial, other, lang);
+            planner.add_shortage(trial, (&other.owner, &shortage), shortage.unschedulable.len());
         }
-        outcome.remedies = needs.into_changes(trial);
+        outcome.remedies = planner.into_changes(trial);
     }
 }
 
 impl Experiment for Spike {
     fn title(&self, lang: Lang) -> String {
-        say!(
+        localize!(
             lang,
             Asking::SpikeTitle,
-            object = survey::name(&self.of),
+            object = survey::workload_name(&self.owner),
             factor = decimal(lang, &self.factor)
         )
     }
 
-    fn words(&self) -> Vec<String> {
-        vec![QUESTION.name.to_owned(), self.of.1.to_string(), self.factor.clone()]
+    fn args(&self) -> Vec<String> {
+        vec![QUESTION.name.to_owned(), self.owner.1.to_string(), self.factor.clone()]
     }
 
-    fn play(&self, study: &Study, mut trial: Trial) -> Result<Outcome, Refusal> {
-        let (lang, survey, needed) = (study.lang, trial.survey.clone(), self.pods(TOLERATED));
-        let Some(own) = survey.workloads.get(&self.of) else {
-            return Err(Refusal::Unplayable(survey::name(&self.of)));
+    fn run(&self, study: &Study, mut trial: AskTrial) -> Result<ExperimentOutcome, AskError> {
+        let (lang, survey, needed) =
+            (study.lang, trial.survey.clone(), self.pods_needed(TOLERATED_PERCENT));
+        let Some(workload) = survey.workloads.get(&self.owner) else {
+            return Err(AskError::CannotSimulate(survey::workload_name(&self.owner)));
         };
-        if let Ok(scaler) = &self.scaler {
-            self.strike(study, &mut trial, scaler)?;
+        if let Ok(hpa) = &self.hpa {
+            self.raise_load(study, &mut trial, hpa)?;
         }
-        let took = trial.since_begin(trial.now().max(trial.begins));
-        trial.watch.changed = trial.now();
-        trial.come_to_rest();
-        let that = with_pending(&trial, own, own.ready_pods(needed));
-        let note = say!(lang, Noting::CarriesLoad, object = own.name(), count = needed);
-        let mut claims =
-            vec![(Subject::Workload(self.of.clone()), trial.expects("settles", &that, &note))];
-        claims.extend(all_recover(&trial, &|other| other.owner == self.of, lang));
-        trial.judge_by(study, claims)?;
-        let mut outcome = Outcome::of(&trial, lang);
-        outcome.add_harmed(&trial, None, lang);
-        outcome.rows.retain(|row| row.object != own.name());
-        self.explain(&trial, own, &mut outcome, lang);
-        let (before, ready) = (own.serving.len(), trial.watch.serving(&self.of));
-        let each = |pods: usize| self.total / pods.max(1) as u64;
-        outcome.summary = if outcome.fails(own) {
-            say!(lang, Summing::Overloaded, ready = ready, load = each(ready), needed = needed)
+        let elapsed = trial.elapsed_at(trial.now().max(trial.start));
+        trial.watch.last_change = trial.now();
+        trial.run_until_settled();
+        let condition =
+            with_pending_pods_check(&trial, workload, workload.min_ready_predicate(needed));
+        let note = localize!(lang, Noting::CarriesLoad, object = workload.name(), count = needed);
+        let mut expectations = vec![(
+            CheckSubject::Workload(self.owner.clone()),
+            trial.expectation("settles", &condition, &note),
+        )];
+        expectations.extend(recovery_expectations(
+            &trial,
+            &|other| other.owner == self.owner,
+            lang,
+        ));
+        trial.set_expectations(study, expectations)?;
+        let mut outcome = ExperimentOutcome::from_trial(&trial, lang);
+        outcome.add_affected_workloads(&trial, None, lang);
+        outcome.rows.retain(|row| row.object != workload.name());
+        self.explain_failure(&trial, workload, &mut outcome, lang);
+        let (before, ready) = (workload.serving.len(), trial.watch.serving_count(&self.owner));
+        let load_per_pod = |pods: usize| self.total / pods.max(1) as u64;
+        outcome.summary = if outcome.has_failed_workload(workload) {
+            localize!(
+                lang,
+                Summing::Overloaded,
+                ready = ready,
+                load = load_per_pod(ready),
+                needed = needed
+            )
         } else if before >= needed {
-            say!(lang, Summing::Absorbed, ready = before, load = each(before))
+            localize!(lang, Summing::Absorbed, ready = before, load = load_per_pod(before))
         } else {
-            outcome.measure = Some((Measure::DurationSeconds, took.as_secs()));
-            say!(
+            outcome.measure = Some((OutcomeMetric::DurationSeconds, elapsed.as_secs()));
+            localize!(
                 lang,
                 Summing::Scaled,
                 before = before,
                 ready = ready,
-                time = duration(took, lang),
-                load = each(before)
+                time = format_duration(elapsed, lang),
+                load = load_per_pod(before)
             )
         };
-        if outcome.status != crate::lab::Status::Passed && !outcome.fails(own) {
-            outcome.summary = format!("{} {}", outcome.summary, say!(lang, Summing::OthersSuffer));
+        if outcome.status != crate::lab::Status::Passed && !outcome.has_failed_workload(workload) {
+            outcome.summary =
+                format!("{} {}", outcome.summary, localize!(lang, Summing::OthersSuffer));
         }
         Ok(outcome)
     }
 
-    fn assumptions(&self, study: &Study) -> Vec<Assumed> {
-        let (lang, scaler) = (study.lang, self.scaler.as_ref().ok());
-        let text = match scaler.filter(|own| own.measured.is_some() || study.options.load.is_some())
-        {
-            Some(own) => say!(lang, Assuming::Load, metric = own.metric, load = self.load),
-            None => say!(lang, Assuming::LoadUnknown, load = self.load),
+    fn assumptions(&self, study: &Study) -> Vec<AnswerAssumption> {
+        let (lang, hpa) = (study.lang, self.hpa.as_ref().ok());
+        let text = match hpa.filter(|hpa| hpa.measured.is_some() || study.options.load.is_some()) {
+            Some(hpa) => localize!(lang, Assuming::Load, metric = hpa.metric, load = self.load),
+            None => localize!(lang, Assuming::LoadUnknown, load = self.load),
         };
-        vec![Assumed::new(text, "--load"), Assumed::fixed(say!(lang, Assuming::SurvivesOverload))]
+        vec![
+            AnswerAssumption::new(text, "--load"),
+            AnswerAssumption::fixed(localize!(lang, Assuming::SurvivesOverload)),
+        ]
     }
 }

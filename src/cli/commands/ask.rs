@@ -14,7 +14,10 @@ use clap::ArgMatches;
 use indicatif::{ProgressBar, ProgressDrawTarget, ProgressStyle};
 
 use crate::api::Kind;
-use crate::ask::{Answer, Assumed, Inputs, Progress, QUESTIONS, Question, Refusal, Study, say};
+use crate::ask::{
+    AnswerAssumption, AskError, AskInputs, AskProgress, QUESTIONS, QuestionAnswer, QuestionSpec,
+    Study, localize,
+};
 use crate::cli::exit_codes::Exit;
 use crate::cli::input_sources::Shelf;
 use crate::cli::output::console::Screen;
@@ -72,7 +75,7 @@ fn with_junit(args: &AskArgs, screen: &mut Screen) -> Result<Exit, Exit> {
         Err(exit) => (exit, junit::of_failed_command("prova ask", &inputs, exit, &screen.errors)),
     };
     match file.write_all(xml.as_bytes()).and_then(|()| file.commit()) {
-        Ok(()) => screen.talk(&say!(screen.lang, Talk::Wrote, file = name)),
+        Ok(()) => screen.talk(&localize!(screen.lang, Talk::Wrote, file = name)),
         // A reader that goes away is no error.
         Err(why) if why.kind() == std::io::ErrorKind::BrokenPipe => {}
         Err(why) => return Err(trouble(name)(why).told(screen)),
@@ -80,11 +83,11 @@ fn with_junit(args: &AskArgs, screen: &mut Screen) -> Result<Exit, Exit> {
     Ok(exit)
 }
 
-fn refused(refusal: Refusal, args: &AskArgs, screen: &mut Screen) -> Exit {
+fn refused(refusal: AskError, args: &AskArgs, screen: &mut Screen) -> Exit {
     match refusal {
-        Refusal::Usage(text) | Refusal::Moot(text) => fail(&text, Exit::Usage, screen),
-        Refusal::Unplayable(text) => fail(&text, Exit::Invalid, screen),
-        Refusal::Invalid(found, files) => {
+        AskError::Usage(text) | AskError::NotApplicable(text) => fail(&text, Exit::Usage, screen),
+        AskError::CannotSimulate(text) => fail(&text, Exit::Invalid, screen),
+        AskError::Invalid(found, files) => {
             show_errors(&found, &files, args.form == Form::Json, screen);
             Exit::Invalid
         }
@@ -94,7 +97,7 @@ fn refused(refusal: Refusal, args: &AskArgs, screen: &mut Screen) -> Exit {
 /// The dump, the other texts, and what the reader has to say of the dump.
 struct Read {
     dump: LoadedDump,
-    inputs: Inputs,
+    inputs: AskInputs,
     remarks: Vec<String>,
     shelf: Shelf,
 }
@@ -106,7 +109,7 @@ fn read(args: &AskArgs, screen: &mut Screen) -> Result<Read, Exit> {
         Ok((names, resolve(&args.manifests())?, catalog_option::files(&screen.catalog, lang)?))
     });
     let (names, manifests, catalog) = names.map_err(|why| fail(&why.0, Exit::Files, screen))?;
-    let mut inputs = Inputs { manifests, catalog, ..Inputs::default() };
+    let mut inputs = AskInputs { manifests, catalog, ..AskInputs::default() };
     for name in inputs.manifests.iter().chain(&inputs.catalog) {
         // The loader reports a text that is missing here.
         inputs.texts.extend(shelf.read(name).ok().map(|text| (name.clone(), text)));
@@ -126,7 +129,7 @@ fn read(args: &AskArgs, screen: &mut Screen) -> Result<Read, Exit> {
     };
     if let Some((file, line)) = cut_off(&loaded.files) {
         return Err(fail(
-            &say!(lang, Command::CutOff, file = file, line = line),
+            &localize!(lang, Command::CutOff, file = file, line = line),
             Exit::Invalid,
             screen,
         ));
@@ -135,7 +138,11 @@ fn read(args: &AskArgs, screen: &mut Screen) -> Result<Read, Exit> {
         // They may be there, and unreadable.
         let found = loaded.diagnostics.into_iter().filter(|own| own.severity != Severity::Note);
         remarks(found.collect(), &loaded.files, lang).iter().for_each(|line| screen.complain(line));
-        return Err(fail(&say!(lang, Command::NoPods, file = args.dump), Exit::Invalid, screen));
+        return Err(fail(
+            &localize!(lang, Command::NoPods, file = args.dump),
+            Exit::Invalid,
+            screen,
+        ));
     }
     Ok(Read { dump, inputs, remarks: remarks(loaded.diagnostics, &loaded.files, lang), shelf })
 }
@@ -182,26 +189,26 @@ fn ask(args: &AskArgs, screen: &mut Screen) -> Result<Report, Exit> {
     let bar = progress_bar(screen);
     let shown = bar.clone();
     let progress = Box::new(move |news| match news {
-        Progress::Planned(count) => shown.inc_length(count),
-        Progress::Played => shown.inc(1),
+        AskProgress::Planned(count) => shown.inc_length(count),
+        AskProgress::RunFinished => shown.inc(1),
     });
     let study = Study::new(dump, inputs, args.options.clone(), progress);
     let study = study.map_err(|why| refused(why, args, screen))?;
     let mut report = Report::new(&args.dump, &study, screen.lang);
-    report.remarks = remarks.into_iter().map(Assumed::fixed).collect();
+    report.remarks = remarks.into_iter().map(AnswerAssumption::fixed).collect();
     let mut pool = |threads| {
         let built = rayon::ThreadPoolBuilder::new().num_threads(threads).build();
         built.map_err(|why| fail(&why.to_string(), Exit::Bug, screen))
     };
     let pools = (&pool(args.threads)?, &pool(1)?);
-    let all = QUESTIONS.iter().filter(|own| own.needs() == 0);
-    let questions: Vec<&'static Question> =
+    let all = QUESTIONS.iter().filter(|own| own.required_arg_count() == 0);
+    let questions: Vec<&'static QuestionSpec> =
         args.question.map_or_else(|| all.collect(), |own| vec![own]);
-    let ask = |question: &Question| (question.ask)(&study, &args.arguments);
+    let ask = |question: &QuestionSpec| (question.ask)(&study, &args.arguments);
     in_order(pools, &questions, &ask, &mut |question, answers| {
         let answers = match answers {
             Ok(answers) => answers,
-            Err(Refusal::Moot(why)) if args.question.is_none() => {
+            Err(AskError::NotApplicable(why)) if args.question.is_none() => {
                 report.skipped.push((question.name, why));
                 return Ok(());
             }
@@ -216,7 +223,7 @@ fn ask(args: &AskArgs, screen: &mut Screen) -> Result<Report, Exit> {
                 .as_mut()
                 .map(|own| bar.suspend(|| own.keep(&answer, &study, screen)))
                 .transpose()?;
-            let counts = question.is_a_risk || args.question.is_some();
+            let counts = question.failure_is_risk || args.question.is_some();
             report.entries.push(Entry { answer, kept: kept.unwrap_or_default(), counts });
         }
         if args.form == Form::Text {
@@ -233,18 +240,18 @@ fn ask(args: &AskArgs, screen: &mut Screen) -> Result<Report, Exit> {
     Ok(report)
 }
 
-type Answers = Result<Vec<Answer>, Refusal>;
+type Answers = Result<Vec<QuestionAnswer>, AskError>;
 
 /// Hands the answers to `take` in the order of the questions, each as soon as it is known. The last question
 /// is a chain of drains, which uses one core, so it runs beside those after the first. It has a pool of its
 /// own: a thread that waits for the runs of one question would pick it up, and hold that answer back.
 fn in_order(
     (pool, side): (&rayon::ThreadPool, &rayon::ThreadPool),
-    questions: &[&'static Question],
-    ask: &(dyn Fn(&Question) -> Answers + Sync),
-    take: &mut dyn FnMut(&'static Question, Answers) -> Result<(), Exit>,
+    questions: &[&'static QuestionSpec],
+    ask: &(dyn Fn(&QuestionSpec) -> Answers + Sync),
+    take: &mut dyn FnMut(&'static QuestionSpec, Answers) -> Result<(), Exit>,
 ) -> Result<(), Exit> {
-    let in_pool = |question: &Question| pool.install(|| ask(question));
+    let in_pool = |question: &QuestionSpec| pool.install(|| ask(question));
     let (&[first, ref others @ .., last], 2..) = (questions, pool.current_num_threads()) else {
         return questions.iter().try_for_each(|own| take(own, in_pool(own)));
     };

@@ -181,7 +181,7 @@ pub(in crate::cli) fn begin(wishes: &DashboardArgs, screen: &mut Screen) -> Resu
     } else if !wishes.files.is_empty() {
         let staged = load_given(&wishes.files, &wishes.overrides, false, screen)?;
         let first_break =
-            staged.plan.bookmarks.iter().find(|own| own.is_called(crate::ask::FIRST_BREAK));
+            staged.plan.bookmarks.iter().find(|own| own.is_called(crate::ask::FIRST_FAILURE));
         at = at.or_else(|| Some(first_break?.at.as_ref()?.value.to_string()));
         let progress = Progress::begin(Talk::Starting, screen);
         let begun = app.open(opened(&staged, lesson));

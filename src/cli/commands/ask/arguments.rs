@@ -3,7 +3,7 @@
 use clap::{Arg, ArgMatches};
 
 use crate::api::label_selector_parser::Selector;
-use crate::ask::{Options, QUESTIONS, Question, Study, say};
+use crate::ask::{AskOptions, QUESTIONS, QuestionSpec, Study, localize};
 use crate::cli::clap_command_tree::{flag, many, number, option, place, positional, sub};
 use crate::cli::shared_options::{integer, is_set, text, texts};
 use crate::kernel::Span;
@@ -27,9 +27,9 @@ pub(super) enum Form {
 pub(super) struct AskArgs {
     pub(super) dump: String,
     /// None means the whole report.
-    pub(super) question: Option<&'static Question>,
+    pub(super) question: Option<&'static QuestionSpec>,
     pub(super) arguments: Vec<String>,
-    pub(super) options: Options,
+    pub(super) options: AskOptions,
     pub(super) keep: Option<String>,
     pub(super) junit: Option<String>,
     /// 0 means one for each core.
@@ -52,7 +52,7 @@ fn word(lang: Lang, turkish: &'static str, english: &'static str) -> &'static st
 }
 
 /// `spike NAME FACTOR`.
-fn usage(question: &Question, lang: Lang) -> String {
+fn usage(question: &QuestionSpec, lang: Lang) -> String {
     let argument = |own: &&'static str| match *own {
         "[AD]" => word(lang, "[AD]", "[NAME]"),
         "KAT" => word(lang, "KAT", "FACTOR"),
@@ -66,7 +66,7 @@ fn usage(question: &Question, lang: Lang) -> String {
 }
 
 pub(super) fn define(lang: Lang, names: (&'static str, &'static str)) -> clap::Command {
-    let line = |own: &Question| format!("\n  {:<19}{}", usage(own, lang), own.about.text(lang));
+    let line = |own: &QuestionSpec| format!("\n  {:<19}{}", usage(own, lang), own.about.text(lang));
     let questions: String = QUESTIONS.iter().map(line).collect();
     let junit = Arg::new("junit").long("junit").value_name(place(lang, "DOSYA"));
     let dump = positional(lang, "dump", word(lang, "DÖKÜM", "DUMP"), Command::Dump);
@@ -113,15 +113,15 @@ pub(super) fn parse(matches: &ArgMatches, lang: Lang) -> Result<AskArgs, String>
     let is_given =
         |name: &str| matches.value_source(name) == Some(clap::parser::ValueSource::CommandLine);
     for option in QUESTIONS.iter().flat_map(|own| own.options).filter(|own| is_given(own)) {
-        let takes = |own: &&Question| own.options.contains(option);
+        let takes = |own: &&QuestionSpec| own.options.contains(option);
         let mut asked = QUESTIONS
             .iter()
-            .filter(|own| question.map_or(own.needs() == 0, |it| it.name == own.name));
+            .filter(|own| question.map_or(own.required_arg_count() == 0, |it| it.name == own.name));
         if !asked.any(|own| takes(&own)) {
             let names =
                 QUESTIONS.iter().filter(takes).map(|own| own.name).collect::<Vec<_>>().join(", ");
             let question = question.map_or("prova ask", |own| own.name);
-            return Err(say!(
+            return Err(localize!(
                 lang,
                 Command::NotForQuestion,
                 option = option,
@@ -149,28 +149,31 @@ pub(super) fn parse(matches: &ArgMatches, lang: Lang) -> Result<AskArgs, String>
             .map_or(Form::Text, |own| own.1),
     };
     if args.dump == "-" && args.manifests().contains(&args.dump) {
-        return Err(say!(lang, Command::BothPiped));
+        return Err(localize!(lang, Command::BothPiped));
     }
     Ok(args)
 }
 
-fn question(name: &str, arguments: usize, lang: Lang) -> Result<&'static Question, String> {
+fn question(name: &str, arguments: usize, lang: Lang) -> Result<&'static QuestionSpec, String> {
     let Some(found) = QUESTIONS.iter().find(|own| own.name == name) else {
         let names = || QUESTIONS.iter().map(|own| own.name);
         let near = Some(nearest(name, names())).filter(|near| !near.is_empty());
         let near = near.unwrap_or_else(|| names().map(str::to_owned).collect());
-        let hint = say!(lang, Talk::DidYouMean, names = near.join(", "));
-        return Err(format!("{}\n  {hint}", say!(lang, Command::UnknownQuestion, word = name)));
+        let hint = localize!(lang, Talk::DidYouMean, names = near.join(", "));
+        return Err(format!(
+            "{}\n  {hint}",
+            localize!(lang, Command::UnknownQuestion, word = name)
+        ));
     };
-    if !(found.needs()..=found.arguments.len()).contains(&arguments) {
-        return Err(say!(lang, Command::WrongArguments, usage = usage(found, lang)));
+    if !(found.required_arg_count()..=found.arguments.len()).contains(&arguments) {
+        return Err(localize!(lang, Command::WrongArguments, usage = usage(found, lang)));
     }
     Ok(found)
 }
 
-fn options(matches: &ArgMatches, lang: Lang) -> Result<Options, String> {
+fn options(matches: &ArgMatches, lang: Lang) -> Result<AskOptions, String> {
     let bad = |option: &str, word: &str, expected: &str| {
-        say!(lang, Command::BadValue, option = option, word = word, expected = expected)
+        localize!(lang, Command::BadValue, option = option, word = word, expected = expected)
     };
     let count = |name: &str, most: u64| match integer(matches, name) {
         Some(own) if !(1..=most).contains(&own) => {
@@ -195,10 +198,10 @@ fn options(matches: &ArgMatches, lang: Lang) -> Result<Options, String> {
     if let Some(name) = ignore.iter().find(|own| own.split('/').count() != 2) {
         return Err(bad("ignore", name, "shop/web, shop/*"));
     }
-    Ok(Options {
+    Ok(AskOptions {
         lang,
         selector: text(matches, "selector").map(selector).transpose()?,
-        is_whole_report: text(matches, "question").is_none(),
+        is_full_report: text(matches, "question").is_none(),
         in_place: is_set(matches, "in-place"),
         force: is_set(matches, "force"),
         node_time: span("node-time")?,
@@ -206,7 +209,7 @@ fn options(matches: &ArgMatches, lang: Lang) -> Result<Options, String> {
         autoscale: count("autoscale", 1_000)?,
         rate: count("rate", 10_000)?,
         load: count("load", 1_000)?,
-        seeds: count("seeds", Study::SEEDS_MAX)?,
+        seeds: count("seeds", Study::MAX_SEEDS)?,
         classes: count("classes", 100_000)?,
         ignore,
         settings: texts(matches, "set"),

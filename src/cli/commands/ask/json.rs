@@ -2,7 +2,7 @@
 
 use serde_json::{Value, json};
 
-use crate::ask::{Assumed, Help, Row};
+use crate::ask::{AnswerAssumption, RemedyResult, WorkloadResult};
 use crate::kernel::Span;
 
 use super::report::{Entry, Report};
@@ -29,7 +29,7 @@ fn seconds(span: Span) -> u64 {
 
 fn answer(Entry { answer, kept, .. }: &Entry) -> Value {
     let outcome = &answer.outcome;
-    let first = outcome.first.as_ref().map(|own| {
+    let first = outcome.first_failure.as_ref().map(|own| {
         json!({
             "after_seconds": own.after.as_secs(),
             "scenario_seconds": own.at.as_secs(),
@@ -39,18 +39,18 @@ fn answer(Entry { answer, kept, .. }: &Entry) -> Value {
         })
     });
     let measure = outcome.measure.zip(answer.range).map(|((what, value), (least, most))| {
-        json!({"name": what.word(), "value": value, "least": least, "most": most})
+        json!({"name": what.as_str(), "value": value, "least": least, "most": most})
     });
-    let assumption = |own: &Assumed| json!({"text": own.text, "flag": own.flag});
+    let assumption = |own: &AnswerAssumption| json!({"text": own.text, "flag": own.flag});
     json!({
-        "question": answer.words.first(),
-        "arguments": answer.words.get(1..),
+        "question": answer.args.first(),
+        "arguments": answer.args.get(1..),
         "title": answer.title,
         "status": outcome.status.word(),
         "summary": outcome.summary,
         "first_break": first,
         "not_simulated": outcome.caveats,
-        "change": change(&answer.help, kept.with_change.as_deref()),
+        "change": change(&answer.remedy, kept.with_change.as_deref()),
         "workloads": outcome.rows.iter().map(workload).collect::<Value>(),
         "notes": outcome.notes,
         "seeds": answer.seeds,
@@ -61,29 +61,31 @@ fn answer(Entry { answer, kept, .. }: &Entry) -> Value {
     })
 }
 
-fn workload(row: &Row) -> Value {
+fn workload(row: &WorkloadResult) -> Value {
     json!({
         "object": row.object,
-        "state": row.state.word(),
+        "state": row.state.as_str(),
         "ready": row.ready,
-        "wanted": row.wanted,
+        "wanted": row.desired,
         "down_seconds": row.down_for.map(seconds),
         "text": row.text,
     })
 }
 
-fn change(help: &Help, scenario: Option<&str>) -> Value {
+fn change(help: &RemedyResult, scenario: Option<&str>) -> Value {
     match help {
-        Help::NotNeeded => Value::Null,
-        Help::NotTried => json!({"state": "not-tried", "trials": 0}),
-        Help::NoneFound { trials } => json!({"state": "none-found", "trials": trials}),
-        Help::Confirmed { changes, trials, outcome, with_less } => json!({
-            "state": "confirmed",
-            "trials": trials,
-            "changes": changes.iter().map(|(kind, text)| json!({"kind": kind, "text": text})).collect::<Value>(),
-            "summary": outcome.summary,
-            "with_fewer_nodes": with_less,
-            "scenario": scenario,
-        }),
+        RemedyResult::NotNeeded => Value::Null,
+        RemedyResult::NotTried => json!({"state": "not-tried", "trials": 0}),
+        RemedyResult::NoneFound { trials } => json!({"state": "none-found", "trials": trials}),
+        RemedyResult::Confirmed { changes, trials, outcome, with_fewer_nodes: with_less } => {
+            json!({
+                "state": "confirmed",
+                "trials": trials,
+                "changes": changes.iter().map(|(kind, text)| json!({"kind": kind, "text": text})).collect::<Value>(),
+                "summary": outcome.summary,
+                "with_fewer_nodes": with_less,
+                "scenario": scenario,
+            })
+        }
     }
 }

@@ -6,7 +6,9 @@
 use std::io::Read as _;
 use std::path::{Component, Path, PathBuf};
 
-use crate::ask::{Answer, Help, Inputs, SIGNATURE, Script, Study, say};
+use crate::ask::{
+    AskInputs, QuestionAnswer, RemedyResult, SIGNATURE, ScenarioScript, Study, localize,
+};
 use crate::cli::exit_codes::Exit;
 use crate::cli::input_sources::{Shelf, short};
 use crate::cli::output::atomic_write;
@@ -44,7 +46,7 @@ impl Keeper {
     /// Errors: the exit code, after the reason was shown.
     pub(super) fn new(
         folder: &str,
-        (dump, inputs): (&LoadedDump, &Inputs),
+        (dump, inputs): (&LoadedDump, &AskInputs),
         shelf: &Shelf,
         screen: &mut Screen,
     ) -> Result<Keeper, Exit> {
@@ -52,7 +54,7 @@ impl Keeper {
         let is_built_in = |name: &String| dump.names() == [name.clone()] && short(name).is_some();
         let mut all = dump.names().iter().chain(&inputs.manifests);
         if all.any(|name| !is_file(name) && !is_built_in(name)) {
-            return Err(fail(&say!(screen.lang, Command::KeepPiped), Exit::Usage, screen));
+            return Err(fail(&localize!(screen.lang, Command::KeepPiped), Exit::Usage, screen));
         }
         std::fs::create_dir_all(folder).map_err(|why| trouble(folder)(why).told(screen))?;
         let (paths, stems) = (OrderedMap::new(), OrderedSet::new());
@@ -100,7 +102,7 @@ impl Keeper {
             .and_then(|own| own.take(signature.len() as u64).read_to_end(&mut head));
         if path.symlink_metadata().is_ok() && (read.is_err() || head != signature.as_bytes()) {
             return Err(fail(
-                &say!(screen.lang, Command::NotOurs, file = name),
+                &localize!(screen.lang, Command::NotOurs, file = name),
                 Exit::Files,
                 screen,
             ));
@@ -113,11 +115,11 @@ impl Keeper {
     /// Errors: the exit code, after the reason was shown.
     pub(super) fn keep(
         &mut self,
-        answer: &Answer,
+        answer: &QuestionAnswer,
         study: &Study,
         screen: &mut Screen,
     ) -> Result<Kept, Exit> {
-        let words = answer.words.iter().filter(|word| *word != "--selector");
+        let words = answer.args.iter().filter(|word| *word != "--selector");
         let parts =
             words.flat_map(|word| word.split(|letter: char| !letter.is_ascii_alphanumeric()));
         let mut base =
@@ -126,18 +128,18 @@ impl Keeper {
         let mut stems =
             [base.clone()].into_iter().chain((2..).map(|number| format!("{base}-{number}")));
         let stem = stems.find(|own| self.stems.insert(own.clone())).unwrap_or_default();
-        let mut write = |ending: &str, script: &Script| {
+        let mut write = |ending: &str, script: &ScenarioScript| {
             let path =
                 |name: &str| self.paths.get(name).cloned().unwrap_or_else(|| name.to_owned());
             self.write(
                 &format!("{stem}{ending}"),
-                (&script.text(study.dump_names(), &path), SIGNATURE),
+                (&script.to_ron(study.dump_names(), &path), SIGNATURE),
                 screen,
             )
         };
         let mut kept =
             Kept { scenario: Some(write(".ron", &answer.outcome.script)?), with_change: None };
-        if let Help::Confirmed { outcome, .. } = &answer.help {
+        if let RemedyResult::Confirmed { outcome, .. } = &answer.remedy {
             kept.with_change = Some(write(".fixed.ron", &outcome.script)?);
         }
         Ok(kept)

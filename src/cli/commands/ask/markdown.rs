@@ -1,6 +1,6 @@
 //! The report of `prova ask` as Markdown, for a pull request.
 
-use crate::ask::{Row, say};
+use crate::ask::{WorkloadResult, localize};
 use crate::texts::Key as _;
 use crate::texts::ask::Labelling;
 
@@ -48,7 +48,7 @@ pub(super) fn markdown(report: &Report, is_verbose: bool) -> String {
         if !rows.is_empty() {
             let head =
                 [Labelling::Workload, Labelling::WhatHappens].map(|own| own.text(lang)).join(" | ");
-            let row = |row: &Row| {
+            let row = |row: &WorkloadResult| {
                 format!(
                     "\n| {} | {} | {} |",
                     sign_of_row(row).0,
@@ -64,11 +64,9 @@ pub(super) fn markdown(report: &Report, is_verbose: bool) -> String {
         blocks.extend(more);
     }
     let skipped = report.skipped.iter();
-    blocks.extend(
-        skipped.map(|(name, why)| {
-            escaped(&say!(lang, Labelling::Skipped, question = name, why = why))
-        }),
-    );
+    blocks.extend(skipped.map(|(name, why)| {
+        escaped(&localize!(lang, Labelling::Skipped, question = name, why = why))
+    }));
     let broken =
         report.already_broken.iter().map(|(object, text)| escaped(&format!("{object}: {text}")));
     let assumed =

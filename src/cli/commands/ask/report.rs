@@ -1,7 +1,9 @@
 //! The answers of one `prova ask`, in the parts that every format shows.
 
 use crate::api::Kind;
-use crate::ask::{Answer, Assumed, Help, Study, duration, say};
+use crate::ask::{
+    AnswerAssumption, QuestionAnswer, RemedyResult, Study, format_duration, localize,
+};
 use crate::cli::exit_codes::Exit;
 use crate::kernel::Span;
 use crate::lab::Status;
@@ -20,14 +22,14 @@ pub(super) struct Report {
     /// Each object with what is wrong with it.
     pub(super) already_broken: Vec<(String, String)>,
     /// What the reader of the dump says.
-    pub(super) remarks: Vec<Assumed>,
+    pub(super) remarks: Vec<AnswerAssumption>,
     pub(super) entries: Vec<Entry>,
     /// The questions that do not apply, each with the reason.
     pub(super) skipped: Vec<(&'static str, String)>,
 }
 
 pub(super) struct Entry {
-    pub(super) answer: Answer,
+    pub(super) answer: QuestionAnswer,
     pub(super) kept: Kept,
     /// Whether it decides the exit code.
     pub(super) counts: bool,
@@ -40,7 +42,7 @@ impl Report {
             dump: dump.to_owned(),
             nodes: study.count(Kind::Node),
             pods: study.count(Kind::Pod),
-            already_broken: study.already_broken(),
+            already_broken: study.existing_problems(),
             remarks: Vec::new(),
             entries: Vec::new(),
             skipped: Vec::new(),
@@ -48,7 +50,13 @@ impl Report {
     }
 
     pub(super) fn title(&self) -> String {
-        say!(self.lang, Labelling::Cluster, file = self.dump, nodes = self.nodes, pods = self.pods)
+        localize!(
+            self.lang,
+            Labelling::Cluster,
+            file = self.dump,
+            nodes = self.nodes,
+            pods = self.pods
+        )
     }
 
     /// The worst status; a report without any answer shows nothing.
@@ -69,8 +77,8 @@ impl Report {
     }
 
     /// The assumptions of all answers, each once; first those that an option changes.
-    pub(super) fn assumptions(&self) -> Vec<Assumed> {
-        let mut all: Vec<Assumed> = Vec::new();
+    pub(super) fn assumptions(&self) -> Vec<AnswerAssumption> {
+        let mut all: Vec<AnswerAssumption> = Vec::new();
         for own in self.entries.iter().flat_map(|own| &own.answer.assumptions).chain(&self.remarks)
         {
             if !all.contains(own) {
@@ -79,7 +87,7 @@ impl Report {
         }
         let seeds = || self.entries.iter().map(|own| own.answer.seeds);
         if let Some((least, most)) = seeds().min().zip(seeds().max()) {
-            let seeds = Assumed::seeds(least, most, self.lang);
+            let seeds = AnswerAssumption::seeds(least, most, self.lang);
             all.retain(|own| own.flag != seeds.flag);
             all.push(seeds);
         }
@@ -92,7 +100,14 @@ impl Report {
             |status| self.entries.iter().filter(|own| own.answer.outcome.status == status).count();
         let (yes, no, open) =
             (count(Status::Passed), count(Status::Failed), count(Status::Inconclusive));
-        say!(self.lang, Labelling::Total, all = self.entries.len(), yes = yes, no = no, open = open)
+        localize!(
+            self.lang,
+            Labelling::Total,
+            all = self.entries.len(),
+            yes = yes,
+            no = no,
+            open = open
+        )
     }
 
     /// A test case for each answer that counts.
@@ -100,15 +115,13 @@ impl Report {
         let case = |entry: &Entry| {
             let mut lines = vec![entry.verdict(self.lang)];
             let parts = entry.findings(self.lang).into_iter().chain(entry.remarks(self.lang));
-            lines.extend(
-                parts.map(|(label, text)| {
-                    format!("{}: {}", say!(self.lang, label), text.join("; "))
-                }),
-            );
+            lines.extend(parts.map(|(label, text)| {
+                format!("{}: {}", localize!(self.lang, label), text.join("; "))
+            }));
             lines.extend(
                 entry.answer.outcome.rows.iter().map(|row| format!("{}: {}", row.object, row.text)),
             );
-            (entry.answer.words.join(" "), entry.answer.outcome.status, lines.join("\n"))
+            (entry.answer.args.join(" "), entry.answer.outcome.status, lines.join("\n"))
         };
         let cases = self.entries.iter().filter(|own| own.counts).map(case).collect();
         let assumed = (1..)
@@ -131,16 +144,18 @@ impl Entry {
             .into_iter()
             .find(|own| own.0 == outcome.status)
             .map_or(Labelling::No, |own| own.1);
-        format!("{} {}", say!(lang, word), outcome.summary)
+        format!("{} {}", localize!(lang, word), outcome.summary)
     }
 
     /// The first break, its cause, what is not simulated, and the change that helps.
     pub(super) fn findings(&self, lang: Lang) -> Vec<Part> {
         let (outcome, mut parts) = (&self.answer.outcome, Vec::new());
-        if let Some(first) = &outcome.first {
+        if let Some(first) = &outcome.first_failure {
             let when = match first.after < Span::secs(1) {
-                true => say!(lang, Labelling::AtOnce),
-                false => say!(lang, Labelling::After, time = duration(first.after, lang)),
+                true => localize!(lang, Labelling::AtOnce),
+                false => {
+                    localize!(lang, Labelling::After, time = format_duration(first.after, lang))
+                }
             };
             parts.push((
                 Labelling::FirstBreak,
@@ -149,15 +164,17 @@ impl Entry {
             parts.push((Labelling::Cause, vec![first.cause.clone()]));
         }
         parts.push((Labelling::NotSimulated, outcome.caveats.clone()));
-        let help = match &self.answer.help {
-            Help::NotNeeded => Vec::new(),
-            Help::NotTried => {
-                vec![say!(lang, Changing::NotTried, question = self.answer.words.join(" "))]
+        let help = match &self.answer.remedy {
+            RemedyResult::NotNeeded => Vec::new(),
+            RemedyResult::NotTried => {
+                vec![localize!(lang, Changing::NotTried, question = self.answer.args.join(" "))]
             }
-            Help::NoneFound { trials: 0 } => vec![say!(lang, Changing::NoneApplies)],
-            Help::NoneFound { trials } => vec![say!(lang, Changing::NoneFound, count = trials)],
-            Help::Confirmed { changes, outcome, with_less, .. } => {
-                let confirmed = say!(lang, Changing::Confirmed, summary = outcome.summary);
+            RemedyResult::NoneFound { trials: 0 } => vec![localize!(lang, Changing::NoneApplies)],
+            RemedyResult::NoneFound { trials } => {
+                vec![localize!(lang, Changing::NoneFound, count = trials)]
+            }
+            RemedyResult::Confirmed { changes, outcome, with_fewer_nodes: with_less, .. } => {
+                let confirmed = localize!(lang, Changing::Confirmed, summary = outcome.summary);
                 changes
                     .iter()
                     .map(|(_, text)| text.clone())
@@ -177,7 +194,7 @@ impl Entry {
             file.iter().map(|name| format!("prova dashboard {}", shell_word(name))).collect()
         };
         let mut parts: Vec<Part> = vec![
-            (Labelling::Chance, self.answer.chance(lang).into_iter().collect()),
+            (Labelling::Chance, self.answer.describe_seed_variation(lang).into_iter().collect()),
             (Labelling::Note, self.answer.outcome.notes.clone()),
             (Labelling::Scenario, open(&self.kept.scenario)),
             (Labelling::WithChange, open(&self.kept.with_change)),

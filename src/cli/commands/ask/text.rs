@@ -2,7 +2,7 @@
 
 use unicode_width::UnicodeWidthStr as _;
 
-use crate::ask::{Assumed, Row, State, say};
+use crate::ask::{AnswerAssumption, WorkloadImpact, WorkloadResult, localize};
 use crate::cli::output::console::{Paint, Screen};
 use crate::lab::Status;
 use crate::texts::Key as _;
@@ -22,7 +22,10 @@ pub(super) fn first<'t, T>(
     report: &Report,
 ) -> (&'t [T], Option<String>) {
     let (shown, rest) = all.split_at(if is_verbose { all.len() } else { all.len().min(ROWS_MAX) });
-    (shown, (!rest.is_empty()).then(|| say!(report.lang, Labelling::MoreRows, count = rest.len())))
+    (
+        shown,
+        (!rest.is_empty()).then(|| localize!(report.lang, Labelling::MoreRows, count = rest.len())),
+    )
 }
 
 pub(super) fn sign(status: Status) -> (&'static str, Paint) {
@@ -31,11 +34,11 @@ pub(super) fn sign(status: Status) -> (&'static str, Paint) {
     signs.into_iter().find(|own| own.0 == status).map_or(("✖", Paint::Bad), |own| own.1)
 }
 
-pub(super) fn sign_of_row(row: &Row) -> (&'static str, Paint) {
+pub(super) fn sign_of_row(row: &WorkloadResult) -> (&'static str, Paint) {
     match row.state {
-        State::Down | State::Interrupted => ("✖", Paint::Bad),
-        State::Short | State::Preempted => ("▲", Paint::Warning),
-        State::Moved | State::Placed => ("●", Paint::Good),
+        WorkloadImpact::Down | WorkloadImpact::Interrupted => ("✖", Paint::Bad),
+        WorkloadImpact::Degraded | WorkloadImpact::Preempted => ("▲", Paint::Warning),
+        WorkloadImpact::Moved | WorkloadImpact::Placed => ("●", Paint::Good),
     }
 }
 
@@ -127,7 +130,7 @@ fn print_details(report: &Report, entry: &Entry, screen: &mut Screen) {
     print(entry.remarks(report.lang), screen);
 }
 
-pub(super) fn with_flag(assumed: &Assumed, text: &str, mark: &str) -> String {
+pub(super) fn with_flag(assumed: &AnswerAssumption, text: &str, mark: &str) -> String {
     assumed.flag.map_or_else(|| text.to_owned(), |flag| format!("{text} ({mark}{flag}{mark})"))
 }
 
@@ -141,7 +144,7 @@ pub(super) fn print_closing(report: &Report, screen: &mut Screen) {
         screen.line("");
         screen.wrapped(
             "",
-            &say!(lang, Labelling::Skipped, question = question, why = why),
+            &localize!(lang, Labelling::Skipped, question = question, why = why),
             Paint::Dim,
             0,
         );
