@@ -3,6 +3,7 @@
 //! Each parent re-exports its list, hidden from the documentation, so that old paths keep compiling.
 
 pub(crate) mod book {
+    pub use crate::BookError as Fault;
     pub use crate::book::animation_model as scene;
     pub use crate::book::chapter_ron_schema as stage;
     pub use crate::book::chapter_structure_check as model;
@@ -25,4 +26,128 @@ pub(crate) mod book {
     pub use crate::book::topic_coverage as coverage;
     pub use crate::book::turkish_numbers as number;
     pub use crate::book::worksheet as sheet;
+}
+
+pub(crate) mod animation_model {
+    pub use crate::animation_model::{
+        LaneSegment as Stretch, LaneState as Sight, RecordedAnimation as Scene,
+        record_animation as act, sample_time as time_of,
+    };
+}
+
+pub(crate) mod chapter_ron_schema {
+    pub use crate::chapter_ron_schema::{
+        AnimationCaption as Say, AnimationSpec as Stage, ChapterSpec as Stages,
+        LaneMessageFilter as Messages, LaneSource as Shows, LaneSpec as Lane,
+        LaneStateSpec as State, LaneTone as Tone, MeasuredNumber as Number,
+        MeasuredQuantity as Quantity, NumericField as Whole, ProxyRulesRef as Rules,
+        SliderSpec as Dial,
+    };
+}
+
+pub(crate) mod chapter_structure_check {
+    pub use crate::chapter_structure_check::{
+        MAX_MAIN_IDEA_WORDS as IDEA_MAX, structure_problems as unfinished,
+    };
+}
+
+pub(crate) mod claim_verification {
+    pub use crate::claim_verification::{
+        ClaimResult as Proof, verify_claim as prove, verify_claims as prove_all,
+    };
+}
+
+pub(crate) mod dashboard_view_tables {
+    pub use crate::dashboard_view_tables::ViewTableSpec as View;
+}
+
+pub(crate) mod directive_expansion {
+    pub use crate::directive_expansion::{
+        add_glossary_anchors as with_places, expand_directives as carried_out,
+        render_chapter as page,
+    };
+}
+
+pub(crate) mod directive_parser {
+    pub use crate::directive_parser::{
+        ChapterPart as Part, split_args as words, split_chapter as parts,
+    };
+}
+
+pub(crate) mod hardcoded_number_check {
+    pub use crate::hardcoded_number_check::find_hardcoded as typed;
+}
+
+pub(crate) mod html_postprocess {
+    pub use crate::html_postprocess::{
+        add_headings_to_toc as with_headings, mark_english_words as with_voices,
+    };
+}
+
+pub(crate) mod interactive_widgets {
+    pub use crate::interactive_widgets::{
+        fill_numbers as filled, render_animation as stage, render_inline as inline,
+        render_prediction as bet, render_slider as dial,
+    };
+}
+
+pub(crate) mod minify {
+    pub use crate::minify::minify_html as lean;
+}
+
+pub(crate) mod quiz_html {
+    pub use crate::quiz_html::render_question as question;
+}
+
+pub(crate) mod run_cache {
+    pub use crate::run_cache::ChapterResults as Played;
+}
+
+pub(crate) mod scenario_input_values {
+    pub use crate::scenario_input_values::{
+        InputExpr as Given, InputNumber as Input, InputOperands as Two,
+    };
+}
+
+pub(crate) mod scenario_measurements {
+    pub use crate::scenario_measurements::{SCALE as WHOLE, load_plan as plan};
+}
+
+pub(crate) mod search {
+    pub use crate::search::{MIN_STEM_LENGTH as STEM, match_score as fits};
+}
+
+pub(crate) mod sequence_diagram {
+    pub use crate::sequence_diagram::{
+        DiagramMessage as Arrow, DiagramParticipant as Party, SequenceDiagramSpec as Talk,
+    };
+}
+
+pub(crate) mod source_loader {
+    pub use crate::source_loader::{
+        BookCheckReport as Findings, BookSources as Shelf, ChapterSource as Chapter,
+        ProjectDirectory as Disk,
+    };
+}
+
+pub(crate) mod static_cluster_picture {
+    pub use crate::static_cluster_picture::{
+        DrawingKind as Drawn, DrawingSpec as Drawing, MachineSelection as Machines,
+    };
+}
+
+pub(crate) mod topic_coverage {
+    pub use crate::topic_coverage::{
+        check_topic_runs as unshown, check_topic_section as untaught, covered_topics as carried,
+    };
+}
+
+pub(crate) mod turkish_numbers {
+    pub use crate::turkish_numbers::{
+        format_number as write, format_rounded as spoken, update_phrase as renewed,
+    };
+}
+
+pub(crate) mod worksheet {
+    pub use crate::worksheet::render_worksheets as sheets;
 }

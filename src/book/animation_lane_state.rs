@@ -8,237 +8,246 @@ use crate::observe::Delivery;
 use crate::raft::Role as RaftRole;
 use crate::scenario::expect::predicate::{Pods, Predicate};
 
-use super::animation_model::Sight;
-use super::chapter_ron_schema::{Messages, Rules, Shows, Tone, Whole};
-use super::scenario_measurements::files_written;
+use super::animation_model::LaneState;
+use super::chapter_ron_schema::{
+    LaneMessageFilter, LaneSource, LaneTone, NumericField, ProxyRulesRef,
+};
+use super::scenario_measurements::first_file_update;
 
-/// More pods than that in a lane are not counted.
-const PODS_MAX: u64 = 60;
-/// Over so much time a load is smoothed.
-const SMOOTH: Span = Span::secs(30);
+/// The maximum number of pods that a lane counts.
+const MAX_PODS: u64 = 60;
+const SMOOTHING_WINDOW: Span = Span::secs(30);
 
-/// What a lane remembers of earlier looks.
-pub(super) struct Memory {
-    /// Answered and lost requests at each look.
-    asked: Vec<(u64, u64)>,
-    /// The newest entry of all logs before the stage began.
-    newest: u64,
-    /// The time between two looks.
+/// The data that a lane keeps from earlier samples.
+pub(super) struct LaneHistory {
+    /// The served and lost request totals at each sample.
+    requests: Vec<(u64, u64)>,
+    /// The highest etcd log index before the animation started.
+    last_log_index: u64,
+    /// The sampling interval.
     step: Span,
-    /// When the stage began.
-    began: SimTime,
-    /// When the last look was.
-    looked: SimTime,
-    /// Messages so far.
+    /// The start of the animation.
+    started_at: SimTime,
+    last_sample: SimTime,
+    /// The number of messages so far.
     sent: u64,
 }
 
-impl Memory {
-    /// Before the first look.
-    pub(super) fn new(run: &Run, shows: &Shows, step: Span) -> Memory {
-        Memory {
-            asked: vec![asks(run, shows)],
-            newest: newest(run),
+impl LaneHistory {
+    pub(super) fn new(run: &Run, source: &LaneSource, step: Span) -> LaneHistory {
+        LaneHistory {
+            requests: vec![request_counts(run, source)],
+            last_log_index: last_log_index(run),
             step,
-            began: run.now(),
-            looked: run.now(),
+            started_at: run.now(),
+            last_sample: run.now(),
             sent: 0,
         }
     }
 
-    /// Answered and lost requests of the last looks, and how many looks these were.
-    fn since(&self, looks: usize) -> ((u64, u64), u64) {
-        let last = self.asked.len().saturating_sub(1);
-        let first = last.saturating_sub(looks);
-        let ((served, lost), (before, lost_before)) = (self.asked[last], self.asked[first]);
-        let looks = u64::try_from(last - first).unwrap_or(u64::MAX);
-        ((served - before, lost - lost_before), looks)
+    /// The served and lost requests in the last `samples` samples, and the number of samples available.
+    fn recent_requests(&self, samples: usize) -> ((u64, u64), u64) {
+        let last = self.requests.len().saturating_sub(1);
+        let first = last.saturating_sub(samples);
+        let ((served, lost), (before, lost_before)) = (self.requests[last], self.requests[first]);
+        let samples = u64::try_from(last - first).unwrap_or(u64::MAX);
+        ((served - before, lost - lost_before), samples)
     }
 }
 
-/// Answered and lost requests so far, for a lane that shows them.
-fn asks(run: &Run, shows: &Shows) -> (u64, u64) {
-    let (Shows::Requests(client) | Shows::Load(client)) = shows else { return (0, 0) };
-    run.seen().map_or((0, 0), |seen| seen.metrics.requests_of(Some(client)))
+/// The served and lost request totals, for a lane that shows requests.
+fn request_counts(run: &Run, source: &LaneSource) -> (u64, u64) {
+    let (LaneSource::Requests(client) | LaneSource::Load(client)) = source else { return (0, 0) };
+    run.seen().map_or((0, 0), |observation| observation.metrics.requests_of(Some(client)))
 }
 
-/// Whether something holds now.
-pub(super) fn is_so(predicate: &Predicate, run: &Run) -> bool {
-    run.seen().is_some_and(|seen| holds(predicate, seen).0)
+pub(super) fn holds_now(predicate: &Predicate, run: &Run) -> bool {
+    run.seen().is_some_and(|observation| holds(predicate, observation).0)
 }
 
-/// What a lane shows now.
-pub(super) fn look(run: &Run, shows: &Shows, memory: &mut Memory) -> Sight {
-    memory.asked.push(asks(run, shows));
-    let sight = sight(run, shows, memory);
-    memory.looked = run.now();
-    sight
+/// Reads a lane's current state and updates its history.
+pub(super) fn sample_lane(run: &Run, source: &LaneSource, history: &mut LaneHistory) -> LaneState {
+    history.requests.push(request_counts(run, source));
+    let state = lane_state(run, source, history);
+    history.last_sample = run.now();
+    state
 }
 
-fn sight(run: &Run, shows: &Shows, memory: &mut Memory) -> Sight {
-    match shows {
-        Shows::States(states) => {
-            let holds = |when: &Predicate| is_so(when, run);
+fn lane_state(run: &Run, source: &LaneSource, history: &mut LaneHistory) -> LaneState {
+    match source {
+        LaneSource::States(states) => {
+            let holds = |when: &Predicate| holds_now(when, run);
             let state = states.iter().find(|state| state.when.as_ref().is_none_or(holds));
-            state.map_or_else(|| said("", Tone::Off), |state| said(&state.say, state.tone))
+            state.map_or_else(
+                || label_state("", LaneTone::Off),
+                |state| label_state(&state.say, state.tone),
+            )
         }
-        Shows::Pods(pods) => number(count(run, pods)),
-        Shows::Field(whole) => field(run, whole).map_or_else(|| said("yok", Tone::Off), number),
-        Shows::Requests(_) => answered(memory.since(1).0),
-        Shows::Load(_) => load(memory),
-        Shows::Process(name) => process(run, name),
-        Shows::Member(number) => member(run, *number),
-        Shows::Disk(number) => disk(run, *number, memory.newest + 1),
-        Shows::Messages(messages) => {
-            memory.sent += sent(run, messages, memory.looked);
-            let tone = if memory.sent == 0 { Tone::Off } else { Tone::Waiting };
-            Sight { say: memory.sent.to_string(), tone, size: Some(memory.sent) }
+        LaneSource::Pods(pods) => number_state(count_pods(run, pods)),
+        LaneSource::Field(field_ref) => numeric_field(run, field_ref)
+            .map_or_else(|| label_state("yok", LaneTone::Off), number_state),
+        LaneSource::Requests(_) => request_state(history.recent_requests(1).0),
+        LaneSource::Load(_) => load_state(history),
+        LaneSource::Process(name) => process_state(run, name),
+        LaneSource::Member(number) => etcd_member_state(run, *number),
+        LaneSource::Disk(number) => disk_state(run, *number, history.last_log_index + 1),
+        LaneSource::Messages(messages) => {
+            history.sent += count_messages(run, messages, history.last_sample);
+            let tone = if history.sent == 0 { LaneTone::Off } else { LaneTone::Waiting };
+            LaneState { say: history.sent.to_string(), tone, size: Some(history.sent) }
         }
-        Shows::Files(pod) => {
-            let found = run.seen().and_then(|seen| files_written(seen, pod, memory.began));
-            found.map_or_else(|| said("eski", Tone::Waiting), |_| said("yeni", Tone::Good))
+        LaneSource::Files(pod) => {
+            let found = run
+                .seen()
+                .and_then(|observation| first_file_update(observation, pod, history.started_at));
+            found.map_or_else(
+                || label_state("eski", LaneTone::Waiting),
+                |_| label_state("yeni", LaneTone::Good),
+            )
         }
-        Shows::Rules(rules) => addresses(run, rules),
+        LaneSource::Rules(rules) => endpoint_state(run, rules),
     }
 }
 
-fn said(say: &str, tone: Tone) -> Sight {
-    Sight { say: say.to_owned(), tone, size: None }
+fn label_state(label: &str, tone: LaneTone) -> LaneState {
+    LaneState { say: label.to_owned(), tone, size: None }
 }
 
-fn number(number: u64) -> Sight {
-    let tone = if number == 0 { Tone::Bad } else { Tone::Good };
-    Sight { say: number.to_string(), tone, size: Some(number) }
+fn number_state(number: u64) -> LaneState {
+    let tone = if number == 0 { LaneTone::Bad } else { LaneTone::Good };
+    LaneState { say: number.to_string(), tone, size: Some(number) }
 }
 
-/// Messages that arrived after the last look. The tape forgets the oldest, so looks must be close.
-fn sent(run: &Run, messages: &Messages, after: SimTime) -> u64 {
+/// Counts the messages delivered since `after`. Old deliveries are dropped, so samples must be frequent.
+fn count_messages(run: &Run, messages: &LaneMessageFilter, after: SimTime) -> u64 {
     let directory = run.sim().world().directory();
     let (from, to) = (directory.find(&messages.from), directory.find(&messages.to));
-    let is_meant = |one: &&Delivery| {
-        let about = one.object.as_ref().map_or("", |(_, key)| key.name.as_str());
-        Some(one.from) == from
-            && Some(one.to) == to
-            && one.lost.is_none()
+    let is_match = |delivery: &&Delivery| {
+        let about = delivery.object.as_ref().map_or("", |(_, key)| key.name.as_str());
+        Some(delivery.from) == from
+            && Some(delivery.to) == to
+            && delivery.lost.is_none()
             && about.starts_with(&messages.about)
     };
-    let Some(seen) = run.seen() else { return 0 };
-    let late = seen.tape.deliveries().rev().take_while(|one| one.at > after);
-    late.filter(is_meant).count() as u64
+    let Some(observation) = run.seen() else { return 0 };
+    let recent = observation.tape.deliveries().rev().take_while(|delivery| delivery.at > after);
+    recent.filter(is_match).count() as u64
 }
 
-/// How many pods fit, asked as the scenario language asks.
-pub(super) fn count(run: &Run, pods: &Pods) -> u64 {
-    let at_least = |least: &u64| {
-        let asked = Pods { at_least: Some(*least), ..pods.clone() };
-        is_so(&Predicate::Pods(asked), run)
+/// Counts the matching pods with the scenario language's `pods` predicate.
+pub(super) fn count_pods(run: &Run, pods: &Pods) -> u64 {
+    let at_least = |min: &u64| {
+        let query = Pods { at_least: Some(*min), ..pods.clone() };
+        holds_now(&Predicate::Pods(query), run)
     };
-    (1..=PODS_MAX).take_while(at_least).last().unwrap_or(0)
+    (1..=MAX_PODS).take_while(at_least).last().unwrap_or(0)
 }
 
-fn field(run: &Run, whole: &Whole) -> Option<u64> {
-    found(run, whole)?.as_u64()
+fn numeric_field(run: &Run, field_ref: &NumericField) -> Option<u64> {
+    field_value(run, field_ref)?.as_u64()
 }
 
-/// What stands in a field now.
-pub(super) fn found(run: &Run, whole: &Whole) -> Option<serde_json::Value> {
-    let of = &whole.of.value;
-    let key = ObjectKey::new(of.namespace.as_str(), of.name.as_str());
-    let json = run.seen()?.model.get(of.kind, &key).map(Object::to_json)?;
-    Some(whole.path.find(&json).clone())
+pub(super) fn field_value(run: &Run, field_ref: &NumericField) -> Option<serde_json::Value> {
+    let object = &field_ref.of.value;
+    let key = ObjectKey::new(object.namespace.as_str(), object.name.as_str());
+    let json = run.seen()?.model.get(object.kind, &key).map(Object::to_json)?;
+    Some(field_ref.path.find(&json).clone())
 }
 
-/// Requests since the last look. A single lost one among many is no outage.
-fn answered((served, lost): (u64, u64)) -> Sight {
+/// Summarizes the requests since the last sample. Occasional losses do not count as an outage.
+fn request_state((served, lost): (u64, u64)) -> LaneState {
     match (served, lost) {
-        (0, 0) => said("istek yok", Tone::Off),
-        (0, _) => said("hepsi kayboluyor", Tone::Bad),
-        (served, lost) if lost * 10 > served => said("bir bölümü kayboluyor", Tone::Bad),
-        (_, _) => said("yanıt buluyor", Tone::Good),
+        (0, 0) => label_state("istek yok", LaneTone::Off),
+        (0, _) => label_state("hepsi kayboluyor", LaneTone::Bad),
+        (served, lost) if lost * 10 > served => label_state("bir bölümü kayboluyor", LaneTone::Bad),
+        (_, _) => label_state("yanıt buluyor", LaneTone::Good),
     }
 }
 
-/// Requests in a second, in round numbers and over some time: no two seconds see the same.
-fn load(memory: &Memory) -> Sight {
-    let looks = SMOOTH.as_nanos() / memory.step.as_nanos().max(1);
-    let ((served, lost), looks) = memory.since(usize::try_from(looks).unwrap_or(1).max(1));
-    let millis = (memory.step * looks).as_millis().max(1);
-    let in_second = (served + lost) * 1000 / millis;
-    let round = if in_second < 50 { 5 } else { 10 };
-    let in_second = (in_second + round / 2) / round * round;
-    let tone = if in_second == 0 { Tone::Off } else { Tone::Waiting };
-    Sight { say: in_second.to_string(), tone, size: Some(in_second) }
+/// The request rate per second, smoothed and rounded because it fluctuates.
+fn load_state(history: &LaneHistory) -> LaneState {
+    let samples = SMOOTHING_WINDOW.as_nanos() / history.step.as_nanos().max(1);
+    let ((served, lost), samples) =
+        history.recent_requests(usize::try_from(samples).unwrap_or(1).max(1));
+    let millis = (history.step * samples).as_millis().max(1);
+    let rate = (served + lost) * 1000 / millis;
+    let round = if rate < 50 { 5 } else { 10 };
+    let rate = (rate + round / 2) / round * round;
+    let tone = if rate == 0 { LaneTone::Off } else { LaneTone::Waiting };
+    LaneState { say: rate.to_string(), tone, size: Some(rate) }
 }
 
-/// Whether an entry of the log is on the disk of this member.
-fn disk(run: &Run, number: usize, entry: u64) -> Sight {
+/// Whether this etcd member has persisted a log entry.
+fn disk_state(run: &Run, number: usize, entry: u64) -> LaneState {
     let world = run.sim().world();
     match world.etcd_member(number.saturating_sub(1)) {
-        Some(_) if newest(run) < entry => said("boşta", Tone::Off),
-        Some(member) if member.node().stable_index() >= entry => said("yazdı", Tone::Good),
-        Some(_) => said("yazıyor", Tone::Waiting),
-        None => said("yok", Tone::Off),
+        Some(_) if last_log_index(run) < entry => label_state("boşta", LaneTone::Off),
+        Some(member) if member.node().stable_index() >= entry => {
+            label_state("yazdı", LaneTone::Good)
+        }
+        Some(_) => label_state("yazıyor", LaneTone::Waiting),
+        None => label_state("yok", LaneTone::Off),
     }
 }
 
-/// The newest entry of all logs.
-fn newest(run: &Run) -> u64 {
+/// The highest log index of any etcd member.
+fn last_log_index(run: &Run) -> u64 {
     run.sim().world().etcd().map(|member| member.node().last().index).max().unwrap_or(0)
 }
 
-fn process(run: &Run, name: &str) -> Sight {
+fn process_state(run: &Run, name: &str) -> LaneState {
     let directory = run.sim().world().directory();
-    // A container runtime that is down leaves its containers and their machine alone.
+    // Containers and their node keep running while the container runtime is down.
     let node = name.strip_prefix("containerd@").or(name.strip_prefix("cri-o@"));
     let runtime = node.and_then(|node| run.sim().world().runtime(node));
     if runtime.is_some_and(|runtime| !runtime.daemon_up()) {
-        return said("kapalı", Tone::Bad);
+        return label_state("kapalı", LaneTone::Bad);
     }
     match directory.find(name).map(|slot| run.sim().state(slot)) {
-        Some(ActorState::Running) => said("çalışıyor", Tone::Good),
-        Some(ActorState::Paused) => said("donmuş", Tone::Bad),
-        Some(ActorState::Crashed) => said("kapalı", Tone::Bad),
-        None => said("yok", Tone::Off),
+        Some(ActorState::Running) => label_state("çalışıyor", LaneTone::Good),
+        Some(ActorState::Paused) => label_state("donmuş", LaneTone::Bad),
+        Some(ActorState::Crashed) => label_state("kapalı", LaneTone::Bad),
+        None => label_state("yok", LaneTone::Off),
     }
 }
 
-fn member(run: &Run, number: usize) -> Sight {
+fn etcd_member_state(run: &Run, number: usize) -> LaneState {
     let sim = run.sim();
-    let place = number.saturating_sub(1);
-    let seat = u32::try_from(place).map(Seat::Etcd);
-    let Some((member, seat)) = sim.world().etcd_member(place).zip(seat.ok()) else {
-        return said("yok", Tone::Off);
+    let index = number.saturating_sub(1);
+    let seat = u32::try_from(index).map(Seat::Etcd);
+    let Some((member, seat)) = sim.world().etcd_member(index).zip(seat.ok()) else {
+        return label_state("yok", LaneTone::Off);
     };
     if sim.state(sim.world().directory().slot(seat)) == ActorState::Crashed {
-        return said("kapalı", Tone::Off);
+        return label_state("kapalı", LaneTone::Off);
     }
     let node = member.node();
     let (role, tone) = match node.role() {
-        RaftRole::Leader => ("★ lider", Tone::Good),
-        RaftRole::Candidate => ("◆ aday", Tone::Bad),
-        RaftRole::PreCandidate => ("◇ soruyor", Tone::Waiting),
-        RaftRole::Follower => ("takipçi", Tone::Waiting),
+        RaftRole::Leader => ("★ lider", LaneTone::Good),
+        RaftRole::Candidate => ("◆ aday", LaneTone::Bad),
+        RaftRole::PreCandidate => ("◇ soruyor", LaneTone::Waiting),
+        RaftRole::Follower => ("takipçi", LaneTone::Waiting),
     };
-    said(&format!("{role}, dönem {}", node.term()), tone)
+    label_state(&format!("{role}, dönem {}", node.term()), tone)
 }
 
-/// How many of the addresses that a node knows still have a ready pod behind them.
-fn addresses(run: &Run, rules: &Rules) -> Sight {
+/// Counts the endpoints in a node's proxy rules that still have a ready pod.
+fn endpoint_state(run: &Run, rules: &ProxyRulesRef) -> LaneState {
     let key = ObjectKey::new("default", rules.service.as_str());
-    let Some(known) = run.sim().world().rules_on(&rules.node, &key) else {
-        return said("kural yok", Tone::Off);
+    let Some(synced) = run.sim().world().rules_on(&rules.node, &key) else {
+        return label_state("kural yok", LaneTone::Off);
     };
-    let ends =
-        known.slices.iter().flat_map(|slice: &std::sync::Arc<EndpointSlice>| &slice.endpoints);
-    let pods: Vec<ObjectKey> = ends
-        .filter(|end| end.conditions.ready)
-        .filter_map(|end| end.target_ref.as_ref().map(|pod| pod.key()))
+    let endpoints =
+        synced.slices.iter().flat_map(|slice: &std::sync::Arc<EndpointSlice>| &slice.endpoints);
+    let pods: Vec<ObjectKey> = endpoints
+        .filter(|endpoint| endpoint.conditions.ready)
+        .filter_map(|endpoint| endpoint.target_ref.as_ref().map(|pod| pod.key()))
         .collect();
     let is_ready = |pod: &&ObjectKey| {
-        let found = run.seen().and_then(|seen| seen.model.get(Kind::Pod, pod));
+        let found = run.seen().and_then(|observation| observation.model.get(Kind::Pod, pod));
         matches!(found, Some(Object::Pod(pod)) if pod.is_ready())
     };
-    let (good, all) = (pods.iter().filter(is_ready).count(), pods.len());
-    let tone = if good == all && all > 0 { Tone::Good } else { Tone::Bad };
-    Sight { say: format!("açık adres: {good}/{all}"), tone, size: Some(good as u64) }
+    let (ready, total) = (pods.iter().filter(is_ready).count(), pods.len());
+    let tone = if ready == total && total > 0 { LaneTone::Good } else { LaneTone::Bad };
+    LaneState { say: format!("açık adres: {ready}/{total}"), tone, size: Some(ready as u64) }
 }

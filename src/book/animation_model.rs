@@ -5,121 +5,125 @@ use crate::lab::Run;
 use crate::scenario::plan::Plan;
 use crate::scenario::scalar_types::Duration;
 
-use super::animation_lane_state::{Memory, is_so, look};
-use super::chapter_ron_schema::{Shows, Stage, Tone};
-use super::scenario_measurements::{begin, eventually, moment};
+use super::animation_lane_state::{LaneHistory, holds_now, sample_lane};
+use super::chapter_ron_schema::{AnimationSpec, LaneSource, LaneTone};
+use super::scenario_measurements::{eventually, start_run, to_sim_time};
 
-/// What a lane shows at a moment.
+#[doc(hidden)]
+pub use crate::aliases::animation_model::*;
+
+/// The state of a lane at one sample.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Sight {
-    /// In words.
+pub struct LaneState {
+    /// The label to display.
     pub say: String,
-    /// How good that is.
-    pub tone: Tone,
-    /// How much, where it is a number.
+    /// The severity, which determines the color.
+    pub tone: LaneTone,
+    /// The value, if the state is numeric.
     pub size: Option<u64>,
 }
 
-/// The same sight over some looks.
+/// Consecutive samples with the same state.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Stretch {
-    /// The look at which it begins.
+pub struct LaneSegment {
+    /// The index of the first sample.
     pub from: usize,
-    /// How many looks it lasts.
+    /// The number of samples.
     pub looks: usize,
-    /// What is seen.
-    pub sight: Sight,
+    /// The lane's state during the segment.
+    pub sight: LaneState,
 }
 
-/// A stage as it was played.
+/// The samples recorded for an animation.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Scene {
-    /// How often the run was looked at.
+pub struct RecordedAnimation {
+    /// The number of samples.
     pub looks: usize,
-    /// The lanes, in the order of the stage.
-    pub lanes: Vec<Vec<Stretch>>,
-    /// At which look each sentence begins; none for what never came.
+    /// The segments of each lane, in definition order.
+    pub lanes: Vec<Vec<LaneSegment>>,
+    /// The sample at which each caption starts, or `None` if it never does.
     pub says: Vec<Option<usize>>,
-    /// The scenario's bookmarks that lie in the stage, and their looks.
+    /// The bookmarks within the animation, with their sample indices.
     pub bookmarks: Vec<(String, usize)>,
 }
 
-/// Plays a stage.
+/// Runs a scenario and records its animation.
 ///
-/// Errors: the run cannot begin, or a state is never seen.
-pub fn act(plan: Plan, stage: &Stage) -> Result<Scene, String> {
-    // Bookmarks that wait for something are looked at when an expectation is.
-    let firsts = plan.bookmarks.iter().filter_map(|one| one.first.as_ref());
-    let firsts = firsts.map(|first| eventually(&first.value, Duration::default())).collect();
-    let mut run = begin(plan, firsts)?;
-    let (from, until) = (moment(stage.from), moment(stage.until));
-    let step = stage.step.0;
+/// Errors: the run cannot start, or a state is never reached.
+pub fn record_animation(plan: Plan, spec: &AnimationSpec) -> Result<RecordedAnimation, String> {
+    // Conditional bookmarks are evaluated only when an expectation is.
+    let triggers = plan.bookmarks.iter().filter_map(|bookmark| bookmark.first.as_ref());
+    let triggers = triggers.map(|first| eventually(&first.value, Duration::default())).collect();
+    let mut run = start_run(plan, triggers)?;
+    let (from, until) = (to_sim_time(spec.from), to_sim_time(spec.until));
+    let step = spec.step.0;
     if step.as_nanos() == 0 || until <= from {
-        return Err(format!("`{}` sahnesinin süresi yok", stage.id));
+        return Err(format!("`{}` sahnesinin süresi yok", spec.id));
     }
-    let mut scene = Scene {
+    let mut recording = RecordedAnimation {
         looks: 0,
-        lanes: vec![Vec::new(); stage.lanes.len()],
-        says: vec![None; stage.says.len()],
+        lanes: vec![Vec::new(); spec.lanes.len()],
+        says: vec![None; spec.says.len()],
         bookmarks: Vec::new(),
     };
     run.play_until(from);
-    let mut memories: Vec<Memory> =
-        stage.lanes.iter().map(|lane| Memory::new(&run, &lane.shows, step)).collect();
+    let mut histories: Vec<LaneHistory> =
+        spec.lanes.iter().map(|lane| LaneHistory::new(&run, &lane.shows, step)).collect();
     let mut at = from;
     while at <= until {
         run.play_until(at);
-        let lanes = stage.lanes.iter().zip(scene.lanes.iter_mut().zip(&mut memories));
-        for (lane, (shown, memory)) in lanes {
-            put(shown, scene.looks, look(&run, &lane.shows, memory));
+        let lanes = spec.lanes.iter().zip(recording.lanes.iter_mut().zip(&mut histories));
+        for (lane, (segments, history)) in lanes {
+            append_sample(segments, recording.looks, sample_lane(&run, &lane.shows, history));
         }
-        for (say, since) in stage.says.iter().zip(&mut scene.says) {
-            let due = say.at.is_none_or(|due| moment(due) <= at);
-            let holds = say.when.as_ref().is_none_or(|when| is_so(when, &run));
+        for (caption, since) in spec.says.iter().zip(&mut recording.says) {
+            let due = caption.at.is_none_or(|due| to_sim_time(due) <= at);
+            let holds = caption.when.as_ref().is_none_or(|when| holds_now(when, &run));
             if since.is_none() && due && holds {
-                *since = Some(scene.looks);
+                *since = Some(recording.looks);
             }
         }
-        scene.looks += 1;
+        recording.looks += 1;
         at += step;
     }
-    scene.bookmarks = bookmarks(&run, from, step);
-    never_seen(stage, &scene).map_or(Ok(scene), Err)
+    recording.bookmarks = bookmarks(&run, from, step);
+    find_unreached(spec, &recording).map_or(Ok(recording), Err)
 }
 
-/// The bookmarks from the beginning of the stage on, each with the first look that sees it.
+/// The bookmarks at or after `from`, each with the index of the next sample.
 fn bookmarks(run: &Run, from: SimTime, step: Span) -> Vec<(String, usize)> {
     let named = |(number, at): (&usize, &SimTime)| {
         let name = run.plan().bookmarks.get(*number)?.name.value.clone();
-        let look = at.since(from).as_nanos().div_ceil(step.as_nanos());
-        (*at >= from).then_some((name, usize::try_from(look).ok()?))
+        let sample = at.since(from).as_nanos().div_ceil(step.as_nanos());
+        (*at >= from).then_some((name, usize::try_from(sample).ok()?))
     };
     run.bookmarks().iter().filter_map(named).collect()
 }
 
-/// A state or a sentence that never comes is a slip of its author, or the engine has changed.
-fn never_seen(stage: &Stage, scene: &Scene) -> Option<String> {
-    for (lane, shown) in stage.lanes.iter().zip(&scene.lanes) {
-        let Shows::States(states) = &lane.shows else { continue };
-        let seen = |say: &str| shown.iter().any(|one| one.sight.say == say);
-        if let Some(state) = states.iter().find(|state| !seen(&state.say)) {
-            return Some(format!("`{}` sahnesinde “{}” hiç görülmedi", stage.id, state.say));
+/// Reports a state or caption that never occurs, which means an authoring mistake or a change in the engine.
+fn find_unreached(spec: &AnimationSpec, recording: &RecordedAnimation) -> Option<String> {
+    for (lane, segments) in spec.lanes.iter().zip(&recording.lanes) {
+        let LaneSource::States(states) = &lane.shows else { continue };
+        let occurs = |label: &str| segments.iter().any(|segment| segment.sight.say == label);
+        if let Some(state) = states.iter().find(|state| !occurs(&state.say)) {
+            return Some(format!("`{}` sahnesinde “{}” hiç görülmedi", spec.id, state.say));
         }
     }
-    let missing = stage.says.iter().zip(&scene.says).find(|(_, since)| since.is_none());
-    missing.map(|(say, _)| format!("`{}` sahnesinde o an hiç gelmedi: “{}”", stage.id, say.say))
+    let missing = spec.says.iter().zip(&recording.says).find(|(_, since)| since.is_none());
+    missing
+        .map(|(caption, _)| format!("`{}` sahnesinde o an hiç gelmedi: “{}”", spec.id, caption.say))
 }
 
-fn put(shown: &mut Vec<Stretch>, at: usize, sight: Sight) {
-    match shown.last_mut() {
-        Some(last) if last.sight == sight => last.looks += 1,
-        Some(_) | None => shown.push(Stretch { from: at, looks: 1, sight }),
+fn append_sample(segments: &mut Vec<LaneSegment>, at: usize, state: LaneState) {
+    match segments.last_mut() {
+        Some(last) if last.sight == state => last.looks += 1,
+        Some(_) | None => segments.push(LaneSegment { from: at, looks: 1, sight: state }),
     }
 }
 
-/// The moment of a look.
+/// The simulated time of a sample.
 #[must_use]
-pub fn time_of(stage: &Stage, look: usize) -> SimTime {
-    let looks = u64::try_from(look).unwrap_or(u64::MAX);
-    moment(stage.from) + stage.step.0 * looks
+pub fn sample_time(spec: &AnimationSpec, sample: usize) -> SimTime {
+    let samples = u64::try_from(sample).unwrap_or(u64::MAX);
+    to_sim_time(spec.from) + spec.step.0 * samples
 }

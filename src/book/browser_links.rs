@@ -7,93 +7,94 @@ use std::path::PathBuf;
 use crate::texts::book_pages::Frame;
 use crate::texts::{Key as _, Lang};
 
-use super::directive_parser::words;
-use super::source_loader::{Shelf, scenario_file};
+use super::directive_parser::split_args;
+use super::source_loader::{BookSources, scenario_file};
 
-/// Elements whose text gets no link: it is no prose, or a click on it means something else.
-const UNLINKED: [&str; 12] = [
+/// Elements whose text is not linked, because it is not prose or is already clickable.
+const NO_LINK_ELEMENTS: [&str; 12] = [
     "a", "button", "h1", "h2", "label", "legend", "samp", "script", "style", "summary", "svg",
     "title",
 ];
 
-/// What follows the command that starts an exercise, which is the last thing in its box.
+/// The markup after an exercise's start command, which ends the exercise box.
 const END_OF_EXERCISE: &str = "</code></p>\n</section>";
 
-/// What the dashboard can open.
-pub(super) struct Targets {
+/// The chapters and exercises that the dashboard can open.
+pub(super) struct LinkTargets {
     root: PathBuf,
     lang: Lang,
     chapters: Vec<String>,
-    /// By short id, each with whether it runs in a browser: one in Rust needs a compiler.
+    /// Whether each exercise, by short id, runs in a browser. Rust exercises need a compiler.
     exercises: BTreeMap<String, bool>,
 }
 
-impl Targets {
-    pub(super) fn of(shelf: &Shelf) -> Targets {
-        let folders = std::fs::read_dir(shelf.root.join("scenarios/exercises"));
+impl LinkTargets {
+    pub(super) fn from_book(book: &BookSources) -> LinkTargets {
+        let folders = std::fs::read_dir(book.root.join("scenarios/exercises"));
         let exercises = folders.into_iter().flatten().flatten().map(|folder| {
             let id = short_id(&folder.file_name().to_string_lossy());
             (id, !folder.path().join("main.rs").exists())
         });
-        Targets {
-            root: shelf.root.clone(),
-            lang: shelf.lang,
-            chapters: shelf.chapters.iter().map(|one| one.number().to_owned()).collect(),
+        LinkTargets {
+            root: book.root.clone(),
+            lang: book.lang,
+            chapters: book.chapters.iter().map(|chapter| chapter.number().to_owned()).collect(),
             exercises: exercises.collect(),
         }
     }
 
-    /// The page in the file `name` with its links.
-    pub(super) fn link(&self, page: &str, name: &str) -> String {
+    /// Adds dashboard links to the page whose file is `name`.
+    pub(super) fn add_links(&self, page: &str, name: &str) -> String {
         let (Some(start), Some(end)) = (page.find("<main"), page.rfind("</main>")) else {
             return page.to_owned();
         };
-        let main = self.with_mentions(&page[start..end.max(start)]);
-        let main = self.with_lesson(&self.with_solved_exercises(&main), name);
+        let main = self.link_mentions(&page[start..end.max(start)]);
+        let main = self.add_lesson_links(&self.link_solutions(&main), name);
         format!("{}{main}{}", &page[..start], &page[end.max(start)..])
     }
 
-    /// A chapter leads to its lesson and its quiz, below the line that says how long it takes.
-    fn with_lesson(&self, main: &str, name: &str) -> String {
-        let number = self.chapter(name.split('-').next().unwrap_or_default());
-        let imprint = main.find("<p class=\"kunye\">");
-        let end = imprint.and_then(|start| Some(start + main[start..].find("</p>")?));
+    /// Adds links to a chapter's lesson and quiz below its reading time.
+    fn add_lesson_links(&self, main: &str, name: &str) -> String {
+        let number = self.find_chapter(name.split('-').next().unwrap_or_default());
+        let byline = main.find("<p class=\"kunye\">");
+        let end = byline.and_then(|start| Some(start + main[start..].find("</p>")?));
         let Some((number, end)) = number.zip(end) else { return main.to_owned() };
         let lesson = button(&format!("lesson={number}"), Frame::OpenLesson.text(self.lang));
         let quiz = button(&format!("quiz={number}"), Frame::OpenQuiz.text(self.lang));
         format!("{}</p><p class=\"launch\">{lesson} {quiz}{}", &main[..end], &main[end..])
     }
 
-    /// A folded solution leads to the exercise that its summary begins with.
-    fn with_solved_exercises(&self, main: &str) -> String {
+    /// Links each collapsed solution to the exercise named at the start of its summary.
+    fn link_solutions(&self, main: &str) -> String {
         let linked = |part: &str| {
             let id = part.rsplit_once("<summary>").and_then(|(_, text)| text.split_once(':'));
-            let fragment = id.and_then(|(id, _)| self.exercise(id));
-            let link = fragment.map(|it| button(&it, Frame::SolveInBrowser.text(self.lang)));
+            let fragment = id.and_then(|(id, _)| self.exercise_fragment(id));
+            let link =
+                fragment.map(|fragment| button(&fragment, Frame::SolveInBrowser.text(self.lang)));
             link.map_or_else(|| part.to_owned(), |link| format!("{part}<p>{link}</p>"))
         };
         main.split_inclusive("</summary>").map(linked).collect()
     }
 
-    fn with_mentions(&self, html: &str) -> String {
+    fn link_mentions(&self, html: &str) -> String {
         let (mut out, mut rest) = (String::new(), html);
-        let (mut unlinked, mut in_code) = (0_usize, false);
+        let (mut skip_depth, mut in_code) = (0_usize, false);
         while let Some((tag, tail)) = rest.split_once('>') {
             let (text, tail) = tail.split_at(tail.find('<').unwrap_or(tail.len()));
             let name = tag.trim_start_matches(['<', '/']).split(' ').next().unwrap_or_default();
             let closes = tag.starts_with("</");
-            if UNLINKED.contains(&name) {
-                unlinked = if closes { unlinked.saturating_sub(1) } else { unlinked + 1 };
+            if NO_LINK_ELEMENTS.contains(&name) {
+                skip_depth = if closes { skip_depth.saturating_sub(1) } else { skip_depth + 1 };
             } else if name == "code" || name == "pre" {
                 in_code = !closes;
             }
             out.extend([tag, ">"]);
             rest = tail;
-            if unlinked > 0 {
+            if skip_depth > 0 {
                 out.push_str(text);
             } else if !in_code {
-                out.push_str(&self.with_exercises(text));
-            } else if let Some(fragment) = self.fragment(text)
+                out.push_str(&self.link_exercise_ids(text));
+            } else if let Some(fragment) = self.command_fragment(text)
                 && fragment.starts_with("exercise=")
                 && tail.starts_with(END_OF_EXERCISE)
             {
@@ -101,26 +102,26 @@ impl Targets {
                 out.extend([text, "</code> ", &solve]);
                 rest = tail.trim_start_matches("</code>");
             } else {
-                let lines: Vec<_> = text.split('\n').map(|line| self.with_command(line)).collect();
+                let lines: Vec<_> = text.split('\n').map(|line| self.link_command(line)).collect();
                 out.push_str(&lines.join("\n"));
             }
         }
         out + rest
     }
 
-    /// A line of code, linked if it is a command or the id of an exercise.
-    fn with_command(&self, line: &str) -> String {
-        let fragment = self.fragment(line).or_else(|| self.exercise(line));
+    /// Links a line of code if it is a command or an exercise id.
+    fn link_command(&self, line: &str) -> String {
+        let fragment = self.command_fragment(line).or_else(|| self.exercise_fragment(line));
         fragment.map_or_else(|| line.to_owned(), |fragment| self.anchor(&fragment, line))
     }
 
-    /// Prose, with each short id of an exercise linked.
-    fn with_exercises(&self, text: &str) -> String {
-        let is_boundary = |letter: char| !letter.is_alphanumeric() && !"-/_".contains(letter);
+    /// Links each short exercise id in prose.
+    fn link_exercise_ids(&self, text: &str) -> String {
+        let is_boundary = |ch: char| !ch.is_alphanumeric() && !"-/_".contains(ch);
         let linked = |piece: &str| {
-            let word = piece.trim_end_matches(is_boundary);
-            match self.exercise(word) {
-                Some(fragment) => self.anchor(&fragment, word) + &piece[word.len()..],
+            let token = piece.trim_end_matches(is_boundary);
+            match self.exercise_fragment(token) {
+                Some(fragment) => self.anchor(&fragment, token) + &piece[token.len()..],
                 None => piece.to_owned(),
             }
         };
@@ -132,38 +133,38 @@ impl Targets {
         format!("<a href=\"dashboard.html#{fragment}\" title=\"{title}\">{text}</a>")
     }
 
-    fn exercise(&self, id: &str) -> Option<String> {
+    fn exercise_fragment(&self, id: &str) -> Option<String> {
         (self.exercises.get(id) == Some(&true)).then(|| format!("exercise={id}"))
     }
 
-    fn chapter<'n>(&self, number: &'n str) -> Option<&'n str> {
+    fn find_chapter<'n>(&self, number: &'n str) -> Option<&'n str> {
         let number = number.trim_start_matches('0');
-        self.chapters.iter().any(|it| it == number).then_some(number)
+        self.chapters.iter().any(|chapter| chapter == number).then_some(number)
     }
 
-    /// The fragment of `dashboard.html` that does what a command does. There is none for a command
-    /// with an option that a link cannot carry: it would show another run than the text describes.
-    fn fragment(&self, command: &str) -> Option<String> {
-        let words = words(&command.strip_prefix("prova ")?.replace("&quot;", "\""));
-        let mut words = words.iter().map(String::as_str).take_while(|word| *word != "#");
-        let (verb, mut subject, mut options) = (words.next()?, None, String::new());
-        while let Some(word) = words.next() {
-            match word {
-                "--lang" => drop(words.next()?),
+    /// The `dashboard.html` fragment that is equivalent to a command. Returns `None` if a link cannot express
+    /// one of the options, since it would show a different run.
+    fn command_fragment(&self, command: &str) -> Option<String> {
+        let args = split_args(&command.strip_prefix("prova ")?.replace("&quot;", "\""));
+        let mut args = args.iter().map(String::as_str).take_while(|token| *token != "#");
+        let (verb, mut subject, mut options) = (args.next()?, None, String::new());
+        while let Some(token) = args.next() {
+            match token {
+                "--lang" => drop(args.next()?),
                 "--at" | "--seed" | "--lesson" => {
-                    let _ = write!(options, "&{}={}", &word[2..], encoded(words.next()?));
+                    let _ = write!(options, "&{}={}", &token[2..], percent_encode(args.next()?));
                 }
-                _ if word.starts_with('-') || subject.is_some() => return None,
-                _ => subject = Some(word),
+                _ if token.starts_with('-') || subject.is_some() => return None,
+                _ => subject = Some(token),
             }
         }
         match (verb, subject) {
             ("dashboard", None) => Some(options.trim_start_matches('&').to_owned()),
             ("dashboard" | "run", Some(name)) if self.root.join(scenario_file(name)).is_file() => {
-                Some(format!("scenario={}{options}", encoded(name)))
+                Some(format!("scenario={}{options}", percent_encode(name)))
             }
-            ("learn", Some(id)) => self.exercise(&short_id(id)),
-            ("quiz", Some(number)) => Some(format!("quiz={}", self.chapter(number)?)),
+            ("learn", Some(id)) => self.exercise_fragment(&short_id(id)),
+            ("quiz", Some(number)) => Some(format!("quiz={}", self.find_chapter(number)?)),
             _ => None,
         }
     }
@@ -173,13 +174,12 @@ fn button(fragment: &str, label: &str) -> String {
     format!("<a class=\"button\" href=\"dashboard.html#{fragment}\">{label}</a>")
 }
 
-/// `06-a` for `06-a-beklemede`.
+/// Shortens `06-a-beklemede` to `06-a`.
 fn short_id(id: &str) -> String {
     id.splitn(3, '-').take(2).collect::<Vec<_>>().join("-")
 }
 
-/// A value for a URL, percent-encoded.
-fn encoded(value: &str) -> String {
+fn percent_encode(value: &str) -> String {
     let byte = |byte: u8| match byte {
         b'0'..=b'9' | b'a'..=b'z' | b'A'..=b'Z' | b'-' | b'.' | b'/' => char::from(byte).into(),
         _ => format!("%{byte:02X}"),

@@ -12,16 +12,16 @@ use crate::cluster::Version;
 use crate::texts::book_pages::{Frame, Page};
 use crate::texts::{Key as _, Lang};
 
-use super::browser_links::Targets;
+use super::browser_links::LinkTargets;
 use super::dashboard_page;
-use super::directive_expansion::{escape, expand, page, with_places};
+use super::directive_expansion::{add_glossary_anchors, escape, expand, render_chapter};
 use super::html_postprocess;
-use super::minify::lean;
+use super::minify::minify_html;
 use super::search;
-use super::source_loader::{Shelf, names, page_name};
+use super::source_loader::{BookSources, list_files, page_name};
 use super::web_engine;
 
-/// The settings of mdBook; its own search knows no Turkish, so it is off.
+/// The mdBook configuration. Its search is disabled because it does not support Turkish.
 const CONFIG: &str = r#"
 [book]
 title = "Prova"
@@ -45,15 +45,15 @@ enable = false
 enable = false
 "#;
 
-/// Chapters whose directives have been carried out, handed to mdBook in place of the files.
-struct Carried {
+/// An mdBook preprocessor that replaces each chapter with its expanded text.
+struct ExpandedChapters {
     pages: Vec<(PathBuf, String)>,
-    /// The list of chapters says which are not finished.
+    /// The chapters that the table of contents marks as drafts.
     drafts: Vec<PathBuf>,
     lang: Lang,
 }
 
-impl Preprocessor for Carried {
+impl Preprocessor for ExpandedChapters {
     fn name(&self) -> &'static str {
         "prova"
     }
@@ -78,65 +78,69 @@ impl Preprocessor for Carried {
     }
 }
 
-/// Builds an edition of the book of the project in `root` into the folder `out`. The Turkish one comes
-/// first, and the folder of the English one is `en` inside of it.
+/// Builds one edition of the book in `root` into `out`. Build the Turkish edition first; the English one goes
+/// into its `en` subdirectory.
 ///
-/// Errors: what mdBook says.
-pub fn build(root: &Path, out: &Path, shelf: &Shelf) -> Result<(), String> {
-    build_edition(root, out, shelf, false)
+/// Errors: mdBook's error message.
+pub fn build(root: &Path, out: &Path, sources: &BookSources) -> Result<(), String> {
+    build_edition(root, out, sources, false)
 }
 
-/// The same for a site that may have the engine folder at its top.
+/// Like `build`, for a site that may have the engine directory at its root.
 pub fn build_edition(
     root: &Path,
     out: &Path,
-    shelf: &Shelf,
+    sources: &BookSources,
     has_engine: bool,
 ) -> Result<(), String> {
-    let mut config: Config = CONFIG.parse().map_err(|why| format!("{why}"))?;
+    let mut config: Config = CONFIG.parse().map_err(|error| format!("{error}"))?;
     config.build.build_dir = out.to_owned();
-    let lang = shelf.lang;
+    let lang = sources.lang;
     if lang == Lang::En {
         (config.book.src, config.book.language) = ("src/en".into(), Some("en".to_owned()));
     }
     let summary = root.join("book").join(&config.book.src).join("SUMMARY.md");
     let source = |file: &str| PathBuf::from(page_name(file));
-    let chapters = shelf.chapters.iter().map(|one| (source(&one.file), page(one, shelf)));
-    let appendices = shelf.appendices.iter().map(|one| {
-        let text = expand(&one.text, &one.file, shelf);
-        let is_glossary = one.file.ends_with("sozluk.md");
-        (source(&one.file), if is_glossary { with_places(&text) } else { text })
+    let chapters = sources
+        .chapters
+        .iter()
+        .map(|chapter| (source(&chapter.file), render_chapter(chapter, sources)));
+    let appendices = sources.appendices.iter().map(|appendix| {
+        let text = expand(&appendix.text, &appendix.file, sources);
+        let is_glossary = appendix.file.ends_with("sozluk.md");
+        (source(&appendix.file), if is_glossary { add_glossary_anchors(&text) } else { text })
     });
-    let order = order(&summary, shelf);
+    let order = reading_order(&summary, sources);
     let pages = chapters.chain(appendices);
     let pages = pages.map(|(file, text)| {
-        let neighbours = neighbours(&file, &order, lang);
+        let neighbours = prev_next_links(&file, &order, lang);
         (file, text + &neighbours)
     });
     let pages = pages.collect();
     let loaded = MDBook::load_with_config(root.join("book"), config);
-    let mut book = loaded.map_err(|why| format!("{why:#}"))?;
-    let drafts = order.into_iter().filter(|stop| stop.draft).map(|stop| stop.file).collect();
-    book.with_preprocessor(Carried { pages, drafts, lang });
-    book.build().map_err(|why| format!("{why:#}"))?;
-    drop_unused(out).map_err(|why| why.to_string())?;
-    copy_theme(root, out).map_err(|why| why.to_string())?;
+    let mut book = loaded.map_err(|error| format!("{error:#}"))?;
+    let drafts = order.into_iter().filter(|entry| entry.draft).map(|entry| entry.file).collect();
+    book.with_preprocessor(ExpandedChapters { pages, drafts, lang });
+    book.build().map_err(|error| format!("{error:#}"))?;
+    remove_unused_assets(out).map_err(|error| error.to_string())?;
+    copy_theme(root, out).map_err(|error| error.to_string())?;
     let top = if lang == Lang::En { "../" } else { "" };
     let engine = has_engine.then(|| format!("{top}{}/", web_engine::FOLDER));
-    let sections = finish_pages(out, shelf, engine.as_deref()).map_err(|why| why.to_string())?;
-    // It has a frame of its own, so it comes after the pages that are finished.
+    let sections =
+        postprocess_pages(out, sources, engine.as_deref()).map_err(|error| error.to_string())?;
+    // The dashboard page has its own template, so it is written after post-processing.
     for (name, text) in dashboard_page::files(lang, engine.as_deref()) {
-        std::fs::write(out.join(name), text).map_err(|why| why.to_string())?;
+        std::fs::write(out.join(name), text).map_err(|error| error.to_string())?;
     }
-    let sections = serde_json::to_string(&sections).map_err(|why| why.to_string())?;
-    // A script and no data: a page that was opened as a file may load it too.
+    let sections = serde_json::to_string(&sections).map_err(|error| error.to_string())?;
+    // A script rather than JSON, so that a page opened from `file://` can load it.
     let index =
-        format!("var arama_dizini={};\nvar arama_metni={sections};\n", search::index(shelf));
-    std::fs::write(out.join("theme/dizin.js"), index).map_err(|why| why.to_string())
+        format!("var arama_dizini={};\nvar arama_metni={sections};\n", search::index(sources));
+    std::fs::write(out.join("theme/dizin.js"), index).map_err(|error| error.to_string())
 }
 
-/// What mdBook copies for its own frame; ours loads none of it.
-const UNUSED: [&str; 11] = [
+/// Assets of mdBook's default theme, which our theme does not load.
+const UNUSED_ASSETS: [&str; 11] = [
     ".gitkeep",
     "ayu-highlight.css",
     "book.js",
@@ -150,8 +154,8 @@ const UNUSED: [&str; 11] = [
     "tomorrow-night.css",
 ];
 
-fn drop_unused(out: &Path) -> std::io::Result<()> {
-    for file in UNUSED.map(|name| out.join(name)) {
+fn remove_unused_assets(out: &Path) -> std::io::Result<()> {
+    for file in UNUSED_ASSETS.map(|name| out.join(name)) {
         if file.is_dir() {
             std::fs::remove_dir_all(file)?;
         } else if file.exists() {
@@ -161,61 +165,64 @@ fn drop_unused(out: &Path) -> std::io::Result<()> {
     Ok(())
 }
 
-/// Copies the scripts and style sheets of the pages. The dashboard page brings its own.
+/// Copies the pages' scripts and style sheets, except those of the dashboard page.
 fn copy_theme(root: &Path, out: &Path) -> std::io::Result<()> {
     let (from, to) = (root.join("book/theme"), out.join("theme"));
     std::fs::create_dir_all(&to)?;
-    let all = ["css", "js"].into_iter().flat_map(|ending| names(&from, ending));
-    all.filter(|name| !name.starts_with("dashboard"))
+    let assets = ["css", "js"].into_iter().flat_map(|extension| list_files(&from, extension));
+    assets
+        .filter(|name| !name.starts_with("dashboard"))
         .try_for_each(|name| std::fs::write(to.join(&name), std::fs::read(from.join(&name))?))
 }
 
-/// A page in the order of reading.
-struct Stop {
+struct TocEntry {
     file: PathBuf,
     name: String,
     draft: bool,
 }
 
 /// The pages in the order of the summary.
-fn order(summary: &Path, shelf: &Shelf) -> Vec<Stop> {
+fn reading_order(summary: &Path, sources: &BookSources) -> Vec<TocEntry> {
     let summary = std::fs::read_to_string(summary).unwrap_or_default();
-    let stop = |line: &str| {
+    let entry = |line: &str| {
         let (name, rest) = line.split_once('[')?.1.split_once("](")?;
         let file = rest.split_once(')')?.0;
-        let of = |chapter: &&super::source_loader::Chapter| chapter.file.ends_with(file);
-        let draft = shelf.chapters.iter().find(of).is_some_and(|chapter| chapter.front.draft);
-        Some(Stop { file: file.into(), name: name.to_owned(), draft })
+        let is_match =
+            |chapter: &&super::source_loader::ChapterSource| chapter.file.ends_with(file);
+        let draft =
+            sources.chapters.iter().find(is_match).is_some_and(|chapter| chapter.front.draft);
+        Some(TocEntry { file: file.into(), name: name.to_owned(), draft })
     };
-    summary.lines().filter_map(stop).collect()
+    summary.lines().filter_map(entry).collect()
 }
 
-/// The ways to the pages before and behind this one, by name; drafts are passed over.
-fn neighbours(file: &Path, order: &[Stop], lang: Lang) -> String {
-    let Some(here) = order.iter().position(|stop| stop.file == file) else { return String::new() };
-    let link = |stop: &Stop, kind: &str, (before, behind): (&str, &str)| {
-        let page = stop.file.with_extension("html").display().to_string();
-        let page = page.replace("README", "index");
-        let name = escape(&stop.name);
-        format!("<a rel=\"{kind}\" href=\"{page}\">{before}{name}{behind}</a>")
+/// Renders links to the previous and next pages, skipping drafts.
+fn prev_next_links(file: &Path, order: &[TocEntry], lang: Lang) -> String {
+    let Some(index) = order.iter().position(|entry| entry.file == file) else {
+        return String::new();
     };
-    let previous = order[..here].iter().rfind(|stop| !stop.draft);
-    let next = order[here + 1..].iter().find(|stop| !stop.draft);
-    let previous = previous.map_or_else(String::new, |stop| link(stop, "prev", ("← ", "")));
+    let link = |entry: &TocEntry, kind: &str, (before, after): (&str, &str)| {
+        let page = entry.file.with_extension("html").display().to_string();
+        let page = page.replace("README", "index");
+        let name = escape(&entry.name);
+        format!("<a rel=\"{kind}\" href=\"{page}\">{before}{name}{after}</a>")
+    };
+    let previous = order[..index].iter().rfind(|entry| !entry.draft);
+    let next = order[index + 1..].iter().find(|entry| !entry.draft);
+    let previous = previous.map_or_else(String::new, |entry| link(entry, "prev", ("← ", "")));
     let next =
-        next.map_or_else(String::new, |stop| link(stop, "next", (Page::Next.text(lang), " →")));
+        next.map_or_else(String::new, |entry| link(entry, "next", (Page::Next.text(lang), " →")));
     format!(
         "\n\n<nav class=\"komsu\" aria-label=\"{}\">{previous}{next}</nav>\n",
         Page::Neighbours.text(lang)
     )
 }
 
-/// What mdBook writes, and what a reader without a mouse or without sight needs in its place.
+/// Replacements in mdBook's output, mostly for keyboard and screen reader users.
 ///
-/// The frame knows a chapter by its source, so its links are turned to the pages. A table or a line
-/// of code that is wider than a phone is scrolled with the keyboard too. A corner without a word is
-/// no heading.
-const TURNED: [(&str, &str); 8] = [
+/// The template links to chapter sources, so those links are rewritten to pages. Wide tables and code blocks
+/// become scrollable by keyboard. An empty corner cell is not a header.
+const HTML_REPLACEMENTS: [(&str, &str); 8] = [
     ("README.md.nav\"", "index.html\""),
     (".md.nav\"", ".html\""),
     (
@@ -232,12 +239,12 @@ const TURNED: [(&str, &str); 8] = [
     ),
 ];
 
-/// What the footer says in a site without the engine; the dashboard page has the steps.
+/// The footer of a site without the engine. The dashboard page explains how to get it.
 const NO_ENGINE: &str = "<p>%StillsOnly% <a href=\"dashboard.html\">%HowToGetEngine%</a></p>";
 
-/// A host shows the 404 page under the missing address, where no relative link holds and no script
-/// file can be found. So the page looks for the nearest folder above that has the style sheet.
-const FIND_TOP: &str = r#"<script>
+/// The 404 page is served at the missing URL, where relative links and scripts break. This inline script
+/// finds the nearest parent directory that has the style sheet.
+const FIND_ROOT_SCRIPT: &str = r#"<script>
 (function look(folder) {
   if (document.querySelector("base") || location.pathname.endsWith("/404.html")) return;
   const add = (name, fields) => document.head.appendChild(Object.assign(document.createElement(name), fields));
@@ -255,53 +262,61 @@ const FIND_TOP: &str = r#"<script>
 })(new URL(".", location.href).href);
 </script>"#;
 
-/// The frame in the language of its edition, with the link to the page's twin.
-fn with_frame(page: String, name: &str, shelf: &Shelf, engine: Option<&str>) -> String {
+/// Fills in the template in the edition's language, and links to the page's translation.
+fn localize_template(
+    page: String,
+    name: &str,
+    sources: &BookSources,
+    engine: Option<&str>,
+) -> String {
     let page = match engine {
         Some(folder) => page.replace(" %Engine%", &format!(" data-engine=\"{folder}\"")),
         None => page.replace(" %Engine%", "").replace("%NoEngine%", NO_ENGINE),
     };
-    let find_top = if name == "404.html" { FIND_TOP } else { "" };
-    let page = page.replace("%NoEngine%", "").replace("%FindTop%", find_top);
+    let find_root = if name == "404.html" { FIND_ROOT_SCRIPT } else { "" };
+    let page = page.replace("%NoEngine%", "").replace("%FindTop%", find_root);
     let version = [("version", Version::NEWEST.to_string())];
-    let word = |page: String, key: &Frame| {
-        page.replace(&format!("%{}%", key.name()), &key.fill(shelf.lang, &version))
+    let fill = |page: String, key: &Frame| {
+        page.replace(&format!("%{}%", key.name()), &key.fill(sources.lang, &version))
     };
-    let (folder, code, label) = match shelf.lang {
+    let (folder, code, label) = match sources.lang {
         Lang::Tr => ("en", "en", "English"),
         Lang::En => ("..", "tr", "Türkçe"),
     };
     let source = name.replace("index.", "README.").replace(".html", ".md");
-    let has_twin = shelf.has_english_edition()
-        && (name == "404.html" || shelf.root.join("book/src/en").join(source).is_file());
+    let has_translation = sources.has_english_edition()
+        && (name == "404.html" || sources.root.join("book/src/en").join(source).is_file());
     let link = format!(
         "<a class=\"dil\" href=\"{folder}/{}\" lang=\"{code}\" hreflang=\"{code}\">{label}</a>",
         escape(name)
     );
-    Frame::ALL.iter().fold(page, word).replace("%Twin%", if has_twin { &link } else { "" })
+    Frame::ALL.iter().fold(page, fill).replace("%Twin%", if has_translation { &link } else { "" })
 }
 
-/// Gives the sections of each page.
-fn finish_pages(
+/// Post-processes the HTML pages in place and returns the sections of each.
+fn postprocess_pages(
     out: &Path,
-    shelf: &Shelf,
+    sources: &BookSources,
     engine: Option<&str>,
 ) -> std::io::Result<BTreeMap<String, Vec<[String; 3]>>> {
-    let (mut sections, targets) = (BTreeMap::new(), Targets::of(shelf));
+    let (mut sections, targets) = (BTreeMap::new(), LinkTargets::from_book(sources));
     for entry in std::fs::read_dir(out)? {
         let file = entry?.path();
-        if file.extension().is_some_and(|ending| ending == "html") {
+        if file.extension().is_some_and(|extension| extension == "html") {
             let text = std::fs::read_to_string(&file)?;
-            let turned = |text: String, (from, to): (&str, &str)| text.replace(from, to);
-            let text = TURNED.into_iter().fold(text, turned);
+            let replace = |text: String, (from, to): (&str, &str)| text.replace(from, to);
+            let text = HTML_REPLACEMENTS.into_iter().fold(text, replace);
             let name = file.file_name().unwrap_or_default().to_string_lossy().into_owned();
-            let text = with_frame(text, &name, shelf, engine);
+            let text = localize_template(text, &name, sources, engine);
             sections.insert(name.clone(), html_postprocess::sections(&text));
-            let text = targets.link(&text, &name);
-            let text =
-                if shelf.lang == Lang::Tr { html_postprocess::with_voices(&text) } else { text };
-            let text = html_postprocess::with_headings(&text);
-            std::fs::write(&file, lean(&text))?;
+            let text = targets.add_links(&text, &name);
+            let text = if sources.lang == Lang::Tr {
+                html_postprocess::mark_english_words(&text)
+            } else {
+                text
+            };
+            let text = html_postprocess::add_headings_to_toc(&text);
+            std::fs::write(&file, minify_html(&text))?;
         }
     }
     Ok(sections)

@@ -1,4 +1,4 @@
-//! Has the program embed the engine for the browser, if `PROVA_WEB_ENGINE` names its folder.
+//! Embeds the browser engine in the binary if `PROVA_WEB_ENGINE` names its directory.
 //!
 //! A new engine recompiles only this package and the command line.
 
@@ -8,22 +8,22 @@ use std::env::var_os;
 fn main() {
     println!("cargo::rustc-check-cfg=cfg(embeds_web_engine)");
     println!("cargo::rerun-if-changed=build_script.rs");
-    // Only `prova book build` has a use for it, and the engine itself is built without that feature.
+    // Only `prova book build` needs the engine, and the engine itself is built without that feature.
     if var_os("CARGO_FEATURE_BOOK").is_none() {
         return;
     }
     println!("cargo::rerun-if-env-changed=PROVA_WEB_ENGINE");
-    let Some(named) = var_os("PROVA_WEB_ENGINE").filter(|it| !it.is_empty()) else { return };
-    match std::path::absolute(&named) {
+    let Some(path) = var_os("PROVA_WEB_ENGINE").filter(|value| !value.is_empty()) else { return };
+    match std::path::absolute(&path) {
         Ok(folder) if folder.join("version.txt").is_file() => {
-            // `include_bytes!` tells Cargo of the files themselves.
+            // `include_bytes!` makes Cargo track the files themselves.
             println!("cargo::rustc-env=PROVA_WEB_ENGINE_FOLDER={}", folder.display());
             println!("cargo::rustc-cfg=embeds_web_engine");
         }
         Ok(_) | Err(_) => println!(
             "cargo::error=PROVA_WEB_ENGINE is `{}`, which has no version.txt; \
              give the absolute path of a folder that .ci/web-engine wrote, or unset it",
-            named.display()
+            path.display()
         ),
     }
 }

@@ -12,261 +12,275 @@ use crate::scenario::source::Files;
 use crate::scenario::syntax_tree::deserializer::{self, Cx};
 use crate::scenario::syntax_tree::spanned::Spanned;
 
-use super::distribution_figures::Distribution;
-use super::figure_stills::Figure;
-use super::scenario_input_values::Input;
-use super::static_cluster_picture::Drawing;
+use super::distribution_figures::DistributionFigureSpec;
+use super::figure_stills::LiveFigureSpec;
+use super::scenario_input_values::InputNumber;
+use super::static_cluster_picture::DrawingSpec;
 
-/// Everything that one chapter plays.
+#[doc(hidden)]
+pub use crate::aliases::chapter_ron_schema::*;
+
+/// All numbers and figures that a chapter computes from scenarios.
 #[derive(Clone, Debug, Default, PartialEq, Deserialize)]
 #[serde(default)]
-pub struct Stages {
-    /// Numbers for the prose that a run gives.
-    pub numbers: Vec<Number>,
-    /// Numbers for the prose that a run is given.
-    pub inputs: Vec<Input>,
-    /// Pictures that move.
-    pub stages: Vec<Stage>,
-    /// Settings to turn.
-    pub dials: Vec<Dial>,
-    /// Pictures that stand.
-    pub drawings: Vec<Drawing>,
-    /// Pictures that the reader plays and breaks.
-    pub figures: Vec<Figure>,
-    /// Curves over many seeds.
-    pub distributions: Vec<Distribution>,
+#[serde(rename = "Stages")]
+pub struct ChapterSpec {
+    /// Numbers in the prose that are measured in a run.
+    pub numbers: Vec<MeasuredNumber>,
+    /// Numbers in the prose that are inputs of a run.
+    pub inputs: Vec<InputNumber>,
+    /// Animations.
+    pub stages: Vec<AnimationSpec>,
+    /// Sliders that vary a setting.
+    pub dials: Vec<SliderSpec>,
+    /// Static drawings.
+    pub drawings: Vec<DrawingSpec>,
+    /// Interactive figures in which the reader can inject faults.
+    pub figures: Vec<LiveFigureSpec>,
+    /// Distributions over many seeds.
+    pub distributions: Vec<DistributionFigureSpec>,
 }
 
-/// A number that a run gives.
+/// A number that is measured in a run.
 #[derive(Clone, Debug, PartialEq, Deserialize)]
-pub struct Number {
-    /// Its name in the prose; in a dial, its heading.
+#[serde(rename = "Number")]
+pub struct MeasuredNumber {
+    /// The name used in the prose. In a slider, the column heading.
     pub name: String,
-    /// The scenario; in a dial, the dial's.
+    /// The scenario. In a slider, the slider's scenario is used.
     #[serde(default)]
     pub run: String,
-    /// Settings that are not the scenario's: `node-monitor-grace-period=20s`.
+    /// Setting overrides, such as `node-monitor-grace-period=20s`.
     #[serde(default)]
     pub set: Vec<String>,
-    /// What is counted.
-    pub of: Quantity,
-    /// From when. Default: the beginning.
+    /// The quantity to measure.
+    pub of: MeasuredQuantity,
+    /// The start of the measurement. Default: the start of the run.
     #[serde(default)]
     pub from: Duration,
-    /// The seconds of `first` count from when this holds for the first time. Default: from `from`.
+    /// `first` is measured from the time when this predicate first holds. Default: `from`.
     #[serde(default)]
     pub since: Option<Predicate>,
-    /// Until when. Default: the end.
+    /// The end of the measurement. Default: the end of the run.
     #[serde(default)]
     pub until: Option<Duration>,
-    /// With how many seeds it is counted; the largest counts. Default: the scenario's own seed.
+    /// The number of seeds; the maximum result is used. Default: only the scenario's seed.
     #[serde(default)]
     pub seeds: u64,
-    /// Of several seeds, the smallest counts.
+    /// Whether to use the minimum across seeds instead of the maximum.
     #[serde(default)]
     pub least: bool,
-    /// With how many etcd members. Default: the scenario's.
+    /// The number of etcd members. Default: as in the scenario.
     #[serde(default)]
     pub members: Option<u32>,
 }
 
-/// What can be counted in a run.
+/// A quantity that can be measured in a run.
 #[derive(Clone, Debug, PartialEq, Deserialize)]
 #[serde(rename_all = "snake_case")]
-pub enum Quantity {
+#[serde(rename = "Quantity")]
+pub enum MeasuredQuantity {
     /// Seconds until this holds for the first time.
     First(Predicate),
-    /// Seconds until a client loses a request, to a tenth.
+    /// Seconds until a client first loses a request, with 0.1 s precision.
     FirstLost(String),
-    /// Requests of a client that were lost.
+    /// The number of requests that a client lost.
     Lost(String),
-    /// Requests of a client, answered or lost.
+    /// The total number of a client's requests, served or lost.
     Asked(String),
-    /// Lost requests of a client in a hundred.
+    /// The percentage of a client's requests that were lost.
     LostShare(String),
-    /// Kubernetes Events that fit.
+    /// The number of matching Kubernetes Events.
     Event(EventFilter),
-    /// Seconds until a pod of the namespace `default` finds new values in its files.
+    /// Seconds until the mounted files of a pod in the `default` namespace are updated.
     Files(String),
-    /// Milliseconds in which so many of a hundred writes are committed, over the whole run.
+    /// The given percentile of the write commit latency over the whole run, in milliseconds.
     Writes(u64),
-    /// How many pods there are at `from`.
+    /// The number of matching pods at `from`.
     Pods(Pods),
-    /// A number in an object at `from`.
-    Field(Whole),
+    /// The value of a numeric field at `from`.
+    Field(NumericField),
 }
 
-/// A picture of a stretch of a run: lanes side by side over one time.
+/// An animation of part of a run, with parallel lanes on one time axis.
 #[derive(Clone, Debug, PartialEq, Deserialize)]
-pub struct Stage {
-    /// Its name in `{{#sahne …}}`.
+#[serde(rename = "Stage")]
+pub struct AnimationSpec {
+    /// The id used in `{{#sahne …}}`.
     pub id: String,
-    /// What to see.
+    /// The figure's caption.
     pub title: String,
-    /// The scenario.
+    /// The scenario to run.
     pub run: String,
-    /// From when.
+    /// The start time.
     pub from: Duration,
-    /// Until when.
+    /// The end time.
     pub until: Duration,
-    /// How often the run is looked at.
+    /// The sampling interval.
     pub step: Duration,
-    /// The most telling moment: there it stands without scripts.
+    /// The time that is shown when scripts are disabled.
     pub still: Duration,
-    /// The lanes, from above.
-    pub lanes: Vec<Lane>,
-    /// What is said, in the order of time.
-    pub says: Vec<Say>,
-    /// What happened, beside what was guessed; may be empty.
+    /// The lanes, from top to bottom.
+    pub lanes: Vec<LaneSpec>,
+    /// The captions, in chronological order.
+    pub says: Vec<AnimationCaption>,
+    /// The result, shown next to the reader's prediction. May be empty.
     #[serde(default)]
     pub outcome: String,
 }
 
-/// One lane.
+/// One row of an animation.
 #[derive(Clone, Debug, PartialEq, Deserialize)]
-pub struct Lane {
-    /// Whose it is.
+#[serde(rename = "Lane")]
+pub struct LaneSpec {
+    /// The lane's label.
     pub name: String,
-    /// What it shows.
-    pub shows: Shows,
+    /// The lane's data source.
+    pub shows: LaneSource,
 }
 
-/// What a lane can show.
+/// The data source of a lane.
 #[derive(Clone, Debug, PartialEq, Deserialize)]
 #[serde(rename_all = "snake_case")]
-pub enum Shows {
-    /// The first of these that holds.
-    States(Vec<State>),
-    /// How many pods.
+#[serde(rename = "Shows")]
+pub enum LaneSource {
+    /// The first state whose condition holds.
+    States(Vec<LaneStateSpec>),
+    /// The number of matching pods.
     Pods(Pods),
-    /// A number in an object.
-    Field(Whole),
-    /// What becomes of a client's requests.
+    /// The value of a numeric field.
+    Field(NumericField),
+    /// Whether a client's requests are served or lost.
     Requests(String),
-    /// How many requests a client makes in a second.
+    /// A client's requests per second.
     Load(String),
     /// Whether a process runs: `kube-proxy@n1`, `scheduler-1`, `containerd@n2`.
     Process(String),
-    /// Role and term of an etcd member, from 1.
+    /// The role and term of an etcd member (1-based).
     Member(usize),
-    /// Whether the first entry that is written during the stage is on the disk of this etcd member,
-    /// from 1.
+    /// Whether this etcd member (1-based) has persisted the first entry written during the animation.
     Disk(usize),
-    /// How many messages one process has sent another since the stage began.
-    Messages(Messages),
-    /// Whether a pod of the namespace `default` has found new values in its files since the stage
-    /// began.
+    /// The number of messages from one process to another since the animation started.
+    Messages(LaneMessageFilter),
+    /// Whether the mounted files of a pod in the `default` namespace were updated since the animation
+    /// started.
     Files(String),
-    /// How many addresses in a node's rules of a Service still have a ready pod.
-    Rules(Rules),
+    /// The number of a Service's endpoints in a node's proxy rules that still have a ready pod.
+    Rules(ProxyRulesRef),
 }
 
 /// A state that a lane can be in.
 #[derive(Clone, Debug, PartialEq, Deserialize)]
-pub struct State {
-    /// When it is in it. Default: always.
+#[serde(rename = "State")]
+pub struct LaneStateSpec {
+    /// The condition for this state. Default: always.
     #[serde(default)]
     pub when: Option<Predicate>,
-    /// In words.
+    /// The label to display.
     pub say: String,
-    /// How good that is.
-    pub tone: Tone,
+    /// The severity, which determines the color.
+    pub tone: LaneTone,
 }
 
-/// How good a state is.
+/// The severity of a lane's state.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize)]
 #[serde(rename_all = "snake_case")]
-pub enum Tone {
-    /// As it should be.
+#[serde(rename = "Tone")]
+pub enum LaneTone {
+    /// Healthy.
     Good,
-    /// On its way.
+    /// In progress.
     Waiting,
-    /// Not as it should be.
+    /// Unhealthy.
     Bad,
-    /// Nothing is there, or nobody knows.
+    /// Absent or unknown.
     Off,
 }
 
-/// A number in an object.
+/// A reference to a numeric field of an object.
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize)]
-pub struct Whole {
-    /// Which object.
+#[serde(rename = "Whole")]
+pub struct NumericField {
+    /// The object to read.
     pub of: Spanned<ObjectRef>,
-    /// Where in it.
+    /// The path of the field.
     pub path: FieldPath,
 }
 
-/// Messages on one way; what comes back on it does not count.
+/// Selects the messages in one direction. Replies are not counted.
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize)]
-pub struct Messages {
-    /// Who sends them: `scheduler-1`, `kubelet@n2`.
+#[serde(rename = "Messages")]
+pub struct LaneMessageFilter {
+    /// The sender, such as `scheduler-1` or `kubelet@n2`.
     pub from: String,
-    /// Who gets them.
+    /// The receiver.
     pub to: String,
-    /// Only those about an object whose name begins so. Default: all.
+    /// Only messages about objects with this name prefix. Default: all.
     #[serde(default)]
     pub about: String,
 }
 
-/// A node's rules of a Service of the namespace `default`.
+/// A node's proxy rules for a Service in the `default` namespace.
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize)]
-pub struct Rules {
-    /// The node.
+#[serde(rename = "Rules")]
+pub struct ProxyRulesRef {
+    /// The name of the node.
     pub node: String,
-    /// The Service.
+    /// The name of the Service.
     pub service: String,
 }
 
-/// A sentence, from a moment on.
+/// A caption that appears at a given time or condition.
 #[derive(Clone, Debug, PartialEq, Deserialize)]
-pub struct Say {
-    /// At this time.
+#[serde(rename = "Say")]
+pub struct AnimationCaption {
+    /// The time at which the caption appears.
     #[serde(default)]
     pub at: Option<Duration>,
-    /// Or as soon as this holds.
+    /// The condition on which the caption appears.
     #[serde(default)]
     pub when: Option<Predicate>,
-    /// The sentence; `{name}` stands for a number.
+    /// The text. `{name}` is replaced with a number.
     pub say: String,
 }
 
-/// A setting with several values, and what each of them does.
+/// A slider that shows the effect of several values of a setting.
 #[derive(Clone, Debug, PartialEq, Deserialize)]
-pub struct Dial {
-    /// Its name in `{{#ayar …}}`.
+#[serde(rename = "Dial")]
+pub struct SliderSpec {
+    /// The id used in `{{#ayar …}}`.
     pub id: String,
-    /// What to see.
+    /// The figure's caption.
     pub title: String,
-    /// The scenario.
+    /// The scenario to run.
     pub run: String,
-    /// The setting, by the name of its flag.
+    /// The flag name of the setting.
     pub setting: String,
-    /// Its values.
+    /// The values to compare.
     pub values: Vec<String>,
-    /// The value at which it stands first.
+    /// The initial value.
     pub start: String,
-    /// With how many seeds each value is played; the worst of them is shown. Default: the
-    /// scenario's own seed.
+    /// The number of seeds per value; the worst result is shown. Default: only the scenario's seed.
     #[serde(default)]
     pub seeds: u64,
-    /// What is counted for each.
-    pub shows: Vec<Number>,
+    /// The numbers to measure for each value.
+    pub shows: Vec<MeasuredNumber>,
 }
 
-/// Reads what a chapter plays; every error stands at its line.
+/// Parses a chapter's RON file. Each error has a source location.
 #[must_use]
-pub fn parse(name: &str, text: &str) -> Loaded<Vec<Stages>> {
-    let (mut files, mut found) =
+pub fn parse(name: &str, text: &str) -> Loaded<Vec<ChapterSpec>> {
+    let (mut files, mut diagnostics) =
         (Files::new(), crate::scenario::diagnostic::Diagnostics::default());
     let id = files.add(name, text);
     let mut value = None;
     if let Some(file) = files.get(id).cloned()
-        && let Some(tree) = ron::read(&file, id, &mut found)
+        && let Some(tree) = ron::read(&file, id, &mut diagnostics)
     {
         let mut cx = Cx::new(&file, id);
-        value = deserializer::read::<Stages>(&tree, "stages", &mut cx).map(|one| vec![one]);
-        found.extend(std::mem::take(&mut cx.found));
+        value = deserializer::read::<ChapterSpec>(&tree, "stages", &mut cx).map(|spec| vec![spec]);
+        diagnostics.extend(std::mem::take(&mut cx.found));
     }
-    let value = value.filter(|_| !found.has_errors());
-    Loaded { value, files, diagnostics: found.into_sorted() }
+    let value = value.filter(|_| !diagnostics.has_errors());
+    Loaded { value, files, diagnostics: diagnostics.into_sorted() }
 }

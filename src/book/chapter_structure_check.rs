@@ -4,17 +4,21 @@
 use crate::texts::Key as _;
 use crate::texts::book_listings::Listing;
 
-use super::directive_parser::{Part, directives, parts, strays};
+use super::directive_parser::{ChapterPart, directives, split_chapter, unmatched_tags};
 use super::glossary;
-use super::interactive_widgets::marked;
-use super::listings::Problem;
-use super::source_loader::Shelf;
+use super::interactive_widgets::correct_answers;
+use super::listings::PageProblem;
+use super::source_loader::BookSources;
 
-/// Most words before the first correction: hook, bet, what happened, and the picture in words.
-pub const IDEA_MAX: usize = 2000;
+#[doc(hidden)]
+pub use crate::aliases::chapter_structure_check::*;
 
-/// The steps behind the hook, by how each begins, and their names.
-const STEPS: [(&str, &str); 7] = [
+/// The maximum number of words before the first correction: the introduction, prediction, result and
+/// explanation.
+pub const MAX_MAIN_IDEA_WORDS: usize = 2000;
+
+/// The start marker and name of each required section after the introduction.
+const REQUIRED_SECTIONS: [(&str, &str); 7] = [
     ("{{#tahmin ", "tahmin"),
     ("{{#sahne ", "sahne"),
     ("{{#iddia ", "sınanmış bir cümle"),
@@ -24,67 +28,79 @@ const STEPS: [(&str, &str); 7] = [
     ("## Prova neyi göstermez?", "“Prova neyi göstermez?”"),
 ];
 
-/// What a chapter lacks; nothing when it is finished.
+/// Lists the problems with a chapter's structure. The list is empty for a finished chapter.
 #[must_use]
-pub fn unfinished(text: &str) -> Vec<String> {
+pub fn structure_problems(text: &str) -> Vec<String> {
     let body = text.split_once("-->").map_or(text, |(_, body)| body);
-    let (mut lacks, mut rest) = (Vec::new(), body);
-    for (begins, name) in STEPS {
-        match rest.split_once(begins) {
-            Some((_, behind)) => rest = behind,
-            None => lacks.push(format!("bölümde {name} yok ya da yerinde değil")),
+    let (mut messages, mut rest) = (Vec::new(), body);
+    for (marker, name) in REQUIRED_SECTIONS {
+        match rest.split_once(marker) {
+            Some((_, after)) => rest = after,
+            None => messages.push(format!("bölümde {name} yok ya da yerinde değil")),
         }
     }
-    let idea = words(body.split("{{#duzeltme ").next().unwrap_or(body));
-    if idea > IDEA_MAX {
-        lacks.push(format!("düzeltmelerden önce {idea} sözcük var; en çok {IDEA_MAX} olmalı"));
+    let idea = word_count(body.split("{{#duzeltme ").next().unwrap_or(body));
+    if idea > MAX_MAIN_IDEA_WORDS {
+        messages.push(format!(
+            "düzeltmelerden önce {idea} sözcük var; en çok {MAX_MAIN_IDEA_WORDS} olmalı"
+        ));
     }
-    lacks
+    messages
 }
 
-/// What is wrong with the predictions, answers, terms and listings of a page.
-pub(super) fn problems(text: &str, is_finished: bool, shelf: &Shelf) -> Vec<Problem> {
-    let lang = shelf.lang;
+/// Checks the predictions, answers, terms and listings of a page.
+pub(super) fn check_directives(
+    text: &str,
+    is_finished: bool,
+    book: &BookSources,
+) -> Vec<PageProblem> {
+    let lang = book.lang;
     let stray = |(line, mark)| (line, Listing::Unclosed.fill(lang, &[("found", mark)]));
-    let mut found: Vec<Problem> = strays(text).into_iter().map(stray).collect();
+    let mut problems: Vec<PageProblem> = unmatched_tags(text).into_iter().map(stray).collect();
     let mut predictions = Vec::new();
-    for one in directives(text) {
-        let what = match one.word {
+    for directive in directives(text) {
+        let message = match directive.word {
             "tahmin" => {
-                predictions.push(one.args);
-                let count = marked(one.body.unwrap_or_default()).len();
+                predictions.push(directive.args);
+                let count = correct_answers(directive.body.unwrap_or_default()).len();
                 (count > 1 || count == 0 && is_finished)
                     .then(|| Listing::OneMark.fill(lang, &[("count", count.to_string())]))
             }
-            "yanit" if !predictions.contains(&one.args) => {
-                Some(Listing::NoPrediction.fill(lang, &[("id", one.args)]))
+            "yanit" if !predictions.contains(&directive.args) => {
+                Some(Listing::NoPrediction.fill(lang, &[("id", directive.args)]))
             }
-            "terim" if is_finished && glossary::find(one.args, shelf).is_none() => {
-                Some(Listing::NoTerm.fill(lang, &[("word", one.args)]))
+            "terim" if is_finished && glossary::find(directive.args, book).is_none() => {
+                Some(Listing::NoTerm.fill(lang, &[("word", directive.args)]))
             }
             _ => None,
         };
-        found.extend(what.map(|what| (one.line, what)));
+        problems.extend(message.map(|message| (directive.line, message)));
     }
-    for word in ["manifest", "kubectl", "terim"] {
-        if is_finished && !directives(text).any(|one| one.word == word) {
-            found.push((1, Listing::BlockMissing.fill(lang, &[("word", word)])));
+    for name in ["manifest", "kubectl", "terim"] {
+        if is_finished && !directives(text).any(|directive| directive.word == name) {
+            problems.push((1, Listing::BlockMissing.fill(lang, &[("word", name)])));
         }
     }
-    found
+    problems
 }
 
-/// How many words a reader reads.
-fn words(text: &str) -> usize {
-    let of = |part: Part<'_>| match part {
-        Part::Text(text) => {
+/// Counts the words of the prose.
+fn word_count(text: &str) -> usize {
+    let count = |part: ChapterPart<'_>| match part {
+        ChapterPart::Text(text) => {
             text.split_whitespace().filter(|word| word.contains(char::is_alphanumeric)).count()
         }
-        Part::Directive(one) if one.word == "terim" => one.args.split_whitespace().count(),
-        Part::Directive(one) if one.is_literal() || one.word == "sekil" => 0,
-        Part::Directive(one) => one.body.map_or(0, words),
+        ChapterPart::Directive(directive) if directive.word == "terim" => {
+            directive.args.split_whitespace().count()
+        }
+        ChapterPart::Directive(directive)
+            if directive.is_literal() || directive.word == "sekil" =>
+        {
+            0
+        }
+        ChapterPart::Directive(directive) => directive.body.map_or(0, word_count),
     };
-    parts(text).into_iter().map(of).sum()
+    split_chapter(text).into_iter().map(count).sum()
 }
 
 #[cfg(test)]
@@ -92,16 +108,26 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_missing_step_a_step_out_of_place_and_a_long_idea_are_told() {
-        let whole = "{{#tahmin a}}?{{/tahmin}} {{#sahne a}} {{#iddia s: x}}Evet.{{/iddia}} {{#duzeltme B1}} \
+    fn missing_or_misplaced_section_and_long_idea_are_reported() {
+        let complete = "{{#tahmin a}}?{{/tahmin}} {{#sahne a}} {{#iddia s: x}}Evet.{{/iddia}} {{#duzeltme B1}} \
                      {{#alistirma a}} {{#sinama 1}}\n## Prova neyi göstermez?";
-        assert_eq!(unfinished(whole), Vec::<String>::new());
-        assert_eq!(unfinished(&whole.replace("{{#sahne a}}", "")).len(), 1);
+        assert_eq!(structure_problems(complete), Vec::<String>::new());
+        assert_eq!(structure_problems(&complete.replace("{{#sahne a}}", "")).len(), 1);
         assert_eq!(
-            unfinished(&format!("{{{{#sinama 1}}}} {}", whole.replace("{{#sinama 1}}", ""))).len(),
+            structure_problems(&format!(
+                "{{{{#sinama 1}}}} {}",
+                complete.replace("{{#sinama 1}}", "")
+            ))
+            .len(),
             1
         );
-        assert_eq!(unfinished(&format!("{}{whole}", "söz ".repeat(IDEA_MAX))).len(), 1);
-        assert_eq!(unfinished(&format!("{whole}{}", " söz".repeat(IDEA_MAX))).len(), 0);
+        assert_eq!(
+            structure_problems(&format!("{}{complete}", "söz ".repeat(MAX_MAIN_IDEA_WORDS))).len(),
+            1
+        );
+        assert_eq!(
+            structure_problems(&format!("{complete}{}", " söz".repeat(MAX_MAIN_IDEA_WORDS))).len(),
+            0
+        );
     }
 }

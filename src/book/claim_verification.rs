@@ -11,81 +11,98 @@ use crate::scenario::render_diagnostics;
 use crate::scenario::source::{ReadError, Sources};
 use crate::texts::Lang;
 
-/// What became of a claim.
+#[doc(hidden)]
+pub use crate::aliases::claim_verification::*;
+
+/// The result of verifying a claim.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Proof {
+pub enum ClaimResult {
     /// The expectation held.
     Holds,
-    /// It did not; what was seen instead, and when.
+    /// The expectation failed. Contains the time and the observed state.
     Fails(String),
-    /// It cannot even be asked; the findings.
+    /// The claim could not be evaluated. Contains the diagnostics.
     Unreadable(String),
 }
 
-/// The scenario with one more expectation, behind its own.
-struct Spliced<'s> {
+/// Sources in which one scenario has extra expectations appended.
+struct PatchedSources<'s> {
     file: &'s str,
     text: String,
-    rest: &'s dyn Sources,
+    fallback: &'s dyn Sources,
 }
 
-impl Sources for Spliced<'_> {
+impl Sources for PatchedSources<'_> {
     fn read(&self, name: &str) -> Result<String, ReadError> {
-        if name == self.file { Ok(self.text.clone()) } else { self.rest.read(name) }
+        if name == self.file { Ok(self.text.clone()) } else { self.fallback.read(name) }
     }
 }
 
-/// Plays the scenario in `file` and holds it against `expectation` (the scenario language).
+/// Runs the scenario in `file` and checks `expectation`, which is in scenario syntax.
 #[must_use]
-pub fn prove(file: &str, expectation: &str, sources: &dyn Sources, lang: Lang) -> Proof {
-    let mut proofs = prove_all(file, &[expectation], sources, lang);
-    proofs.pop().unwrap_or_else(|| Proof::Unreadable(expectation.to_owned()))
+pub fn verify_claim(
+    file: &str,
+    expectation: &str,
+    sources: &dyn Sources,
+    lang: Lang,
+) -> ClaimResult {
+    let mut results = verify_claims(file, &[expectation], sources, lang);
+    results.pop().unwrap_or_else(|| ClaimResult::Unreadable(expectation.to_owned()))
 }
 
-/// The same for several claims in one run, in their order.
+/// Verifies several claims in one run and returns the results in order.
 #[must_use]
-pub fn prove_all(file: &str, claims: &[&str], sources: &dyn Sources, lang: Lang) -> Vec<Proof> {
-    let all = |why: String| vec![Proof::Unreadable(why); claims.len()];
+pub fn verify_claims(
+    file: &str,
+    claims: &[&str],
+    sources: &dyn Sources,
+    lang: Lang,
+) -> Vec<ClaimResult> {
+    let all_invalid = |reason: String| vec![ClaimResult::Unreadable(reason); claims.len()];
     let text = match sources.read(file) {
         Ok(text) => {
             let entries = claims.iter().map(|&claim| claim.to_owned());
             with_entries(&text, "expect", entries).unwrap_or(text)
         }
-        Err(why) => return all(format!("{file}: {why:?}")),
+        Err(reason) => return all_invalid(format!("{file}: {reason:?}")),
     };
-    let spliced = Spliced { file, text, rest: sources };
-    let loaded = load(&[file], &Overrides::default(), &spliced);
+    let patched = PatchedSources { file, text, fallback: sources };
+    let loaded = load(&[file], &Overrides::default(), &patched);
     let Some(plan) = loaded.value else {
         if let [_, _, ..] = claims {
-            // One of them spoils the scenario for the others.
-            return claims.iter().map(|claim| prove(file, claim, sources, lang)).collect();
+            // One invalid claim makes the scenario fail to load, so verify each separately.
+            return claims.iter().map(|claim| verify_claim(file, claim, sources, lang)).collect();
         }
-        return all(render_diagnostics::all_to_text(&loaded.diagnostics, &loaded.files, lang));
+        return all_invalid(render_diagnostics::all_to_text(
+            &loaded.diagnostics,
+            &loaded.files,
+            lang,
+        ));
     };
     let mut run = match Run::new(Arc::new(plan), Options::default()) {
         Ok(run) => run,
-        Err(why) => return all(why.to_string()),
+        Err(reason) => return all_invalid(reason.to_string()),
     };
     let report = run.finish();
-    let proof = |(number, outcome): (usize, &Outcome)| {
-        if let Some(why) = verdict::why_open(number, &run, &report, lang) {
-            return Proof::Fails(why);
+    let to_result = |(number, outcome): (usize, &Outcome)| {
+        if let Some(reason) = verdict::why_open(number, &run, &report, lang) {
+            return ClaimResult::Fails(reason);
         }
-        let Outcome::Broken(finding) = outcome else { return Proof::Holds };
-        let seen = observed_values::sentence(&finding.seen, lang);
-        Proof::Fails(format!("{}: {seen}", number_format::moment(lang, finding.at)))
+        let Outcome::Broken(finding) = outcome else { return ClaimResult::Holds };
+        let observed = observed_values::sentence(&finding.seen, lang);
+        ClaimResult::Fails(format!("{}: {observed}", number_format::moment(lang, finding.at)))
     };
-    let ours = report.outcomes.len().saturating_sub(claims.len());
-    report.outcomes.iter().enumerate().skip(ours).map(proof).collect()
+    let first_claim = report.outcomes.len().saturating_sub(claims.len());
+    report.outcomes.iter().enumerate().skip(first_claim).map(to_result).collect()
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
 
-    struct Disk;
+    struct RepoSources;
 
-    impl Sources for Disk {
+    impl Sources for RepoSources {
         fn read(&self, name: &str) -> Result<String, ReadError> {
             let root = std::path::Path::new(concat!(env!("CARGO_MANIFEST_DIR"), "/../.."));
             std::fs::read_to_string(root.join(name)).map_err(|_| ReadError::NotFound)
@@ -93,13 +110,13 @@ mod tests {
     }
 
     #[test]
-    fn a_true_claim_holds_and_a_false_one_says_what_was_seen() {
+    fn true_claim_holds_and_false_claim_fails() {
         let file = "scenarios/first-pod.ron";
-        let check = |expectation: &str| prove(file, expectation, &Disk, Lang::Tr);
-        assert_eq!(check(r#"eventually(that: event(reason: "Scheduled"))"#), Proof::Holds);
+        let check = |expectation: &str| verify_claim(file, expectation, &RepoSources, Lang::Tr);
+        assert_eq!(check(r#"eventually(that: event(reason: "Scheduled"))"#), ClaimResult::Holds);
         let wrong = check(r#"never(that: event(reason: "Scheduled"))"#);
-        assert!(matches!(wrong, Proof::Fails(_)), "{wrong:?}");
+        assert!(matches!(wrong, ClaimResult::Fails(_)), "{wrong:?}");
         let broken = check("neverr(that: x)");
-        assert!(matches!(broken, Proof::Unreadable(_)), "{broken:?}");
+        assert!(matches!(broken, ClaimResult::Unreadable(_)), "{broken:?}");
     }
 }

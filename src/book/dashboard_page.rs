@@ -15,20 +15,21 @@ const ASSETS: [&str; 7] = [
     "dashboard.js",
 ];
 
-/// The page and what it loads: paths from the folder of an edition, and contents. `engine` is the way
-/// from there to the engine's folder, if the site has one.
+/// The paths (relative to the edition) and contents of the page and its assets. `engine` is the relative path
+/// to the engine directory, if there is one.
 pub(crate) fn files(lang: Lang, engine: Option<&str>) -> Vec<(String, String)> {
     let attribute = engine.map(|folder| format!(" data-engine=\"{folder}\"")).unwrap_or_default();
-    let page = in_language(theme("dashboard.html"), lang).replace(" data-engine=\"\"", &attribute);
-    let assets = ASSETS.iter().map(|name| (format!("theme/{name}"), theme(name).to_owned()));
+    let page = select_language(theme_file("dashboard.html"), lang)
+        .replace(" data-engine=\"\"", &attribute);
+    let assets = ASSETS.iter().map(|name| (format!("theme/{name}"), theme_file(name).to_owned()));
     std::iter::once(("dashboard.html".to_owned(), page)).chain(assets).collect()
 }
 
-fn theme(name: &str) -> &'static str {
+fn theme_file(name: &str) -> &'static str {
     prova_book::THEME.get_file(name).and_then(|file| file.contents_utf8()).unwrap_or_default()
 }
 
-fn in_language(template: &str, lang: Lang) -> String {
+fn select_language(template: &str, lang: Lang) -> String {
     let mut parts = template.split("{{");
     let mut page = parts.next().unwrap_or_default().to_owned();
     for part in parts {
@@ -45,7 +46,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_page_is_in_one_language_and_has_all_that_it_loads() {
+    fn page_has_one_language_and_includes_all_assets() {
         let files = files(Lang::En, Some("../engine/"));
         let page = &files[0].1;
         assert!(page.contains("<html lang=\"en\" data-engine=\"../engine/\">"));

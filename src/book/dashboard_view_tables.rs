@@ -20,58 +20,69 @@ use crate::texts::Lang;
 
 use super::directive_expansion::escape;
 
-/// What is taken of a view.
+#[doc(hidden)]
+pub use crate::aliases::dashboard_view_tables::*;
+
+/// Selects a table from a dashboard view.
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize)]
-pub struct View {
+#[serde(rename = "View")]
+pub struct ViewTableSpec {
     /// The view: `raft`, `scheduler`, `request`.
     pub name: String,
-    /// Its lines in place of its picture.
+    /// Whether to use the view's list mode instead of its diagram.
     #[serde(default)]
     pub list: bool,
-    /// The columns, by their headings. The table that has them all is shown.
+    /// The column headings. The table that has all of them is shown.
     pub columns: Vec<String>,
-    /// Only the last so many rows. Default: all.
+    /// The number of trailing rows to show. Default: all.
     #[serde(default)]
     pub last: Option<usize>,
 }
 
-/// The tables at a moment: a bookmark's name, or a time such as `55s`. The view names its columns in
-/// Turkish; the English tables, if they are asked for, have the columns at the same places.
+/// Renders the tables at a bookmark or a time such as `55s`. Columns are selected by their Turkish headings;
+/// the English tables, if requested, use the same indices.
 ///
-/// Errors: the moment, the view or a column is not there.
-pub(super) fn tables(
+/// Errors: the time, the view or a column does not exist.
+pub(super) fn render_tables(
     plan: &Plan,
     at: &str,
-    view: &View,
+    view: &ViewTableSpec,
     with_english: bool,
 ) -> Result<[String; 2], String> {
-    let all = |lang| {
-        let screen = seen(plan.clone(), at, view, lang);
+    let tables_in = |lang| {
+        let screen = render_screen(plan.clone(), at, view, lang);
         let screen = screen.ok_or_else(|| format!("`{}` görünümü açılamadı", view.name))?;
         let blocks = screen.panels.iter().flat_map(|panel| &panel.page.blocks);
-        let tables = blocks
-            .filter_map(|block| if let Block::Table(it) = block { Some(it.clone()) } else { None });
+        let tables = blocks.filter_map(|block| {
+            if let Block::Table(table) = block { Some(table.clone()) } else { None }
+        });
         Ok::<Vec<Table>, String>(tables.collect())
     };
     let (turkish, english) =
-        (all(Lang::Tr)?, if with_english { all(Lang::En)? } else { Vec::new() });
-    let shown = |tables: &[Table]| -> String {
-        tables.iter().zip(&turkish).filter_map(|(one, named)| table(one, named, view)).collect()
+        (tables_in(Lang::Tr)?, if with_english { tables_in(Lang::En)? } else { Vec::new() });
+    let render = |tables: &[Table]| -> String {
+        tables
+            .iter()
+            .zip(&turkish)
+            .filter_map(|(table, original)| render_table(table, original, view))
+            .collect()
     };
-    if shown(&turkish).is_empty() {
-        let heads = |one: &Table| one.columns.iter().map(|it| it.head.clone()).collect::<Vec<_>>();
-        let heads: Vec<Vec<String>> = turkish.iter().map(heads).collect();
-        return Err(format!("bu sütunları taşıyan tablo yok; olanlar: {heads:?}"));
+    if render(&turkish).is_empty() {
+        let headings = |table: &Table| {
+            table.columns.iter().map(|column| column.head.clone()).collect::<Vec<_>>()
+        };
+        let headings: Vec<Vec<String>> = turkish.iter().map(headings).collect();
+        return Err(format!("bu sütunları taşıyan tablo yok; olanlar: {headings:?}"));
     }
-    Ok([shown(&turkish), shown(&english)])
+    Ok([render(&turkish), render(&english)])
 }
 
-/// None when `named`, the same table in Turkish, lacks a column.
-fn table(table: &Table, named: &Table, view: &View) -> Option<String> {
-    let place = |head: &String| named.columns.iter().position(|column| column.head == *head);
-    let places: Vec<usize> = view.columns.iter().map(place).collect::<Option<_>>()?;
+/// Returns `None` if `turkish`, the same table in Turkish, lacks a column.
+fn render_table(table: &Table, turkish: &Table, view: &ViewTableSpec) -> Option<String> {
+    let index_of = |head: &String| turkish.columns.iter().position(|column| column.head == *head);
+    let indices: Vec<usize> = view.columns.iter().map(index_of).collect::<Option<_>>()?;
     let mut out = String::from("<div class=\"table-wrapper\"><table><thead><tr>");
-    for column in places.iter().filter_map(|place| table.columns.get(*place)) {
+    for column in indices.iter().filter_map(|index| table.columns.get(*index)) {
         // Writing to a String cannot fail.
         let _ = write!(out, "<th scope=\"col\">{}</th>", escape(&column.head));
     }
@@ -79,18 +90,18 @@ fn table(table: &Table, named: &Table, view: &View) -> Option<String> {
     let first = table.rows.len().saturating_sub(view.last.unwrap_or(usize::MAX));
     for row in &table.rows[first..] {
         out.push_str("<tr>");
-        for cell in places.iter().map(|place| row.cells.get(*place)) {
-            let words = cell.map(|cell| cell.letters()).unwrap_or_default();
-            let _ = write!(out, "<td>{}</td>", escape(words.trim()));
+        for cell in indices.iter().map(|index| row.cells.get(*index)) {
+            let text = cell.map(|cell| cell.letters()).unwrap_or_default();
+            let _ = write!(out, "<td>{}</td>", escape(text.trim()));
         }
         out.push_str("</tr>");
     }
     Some(out + "</tbody></table></div>")
 }
 
-fn seen(plan: Plan, at: &str, view: &View, lang: Lang) -> Option<Screen> {
-    let look = DisplayOptions { lang, size: (80, 28), ..DisplayOptions::default() };
-    let mut app = App::new(look, crate::course::Progress::default());
+fn render_screen(plan: Plan, at: &str, view: &ViewTableSpec, lang: Lang) -> Option<Screen> {
+    let options = DisplayOptions { lang, size: (80, 28), ..DisplayOptions::default() };
+    let mut app = App::new(options, crate::course::Progress::default());
     app.open(Opened { name: String::new(), text: None, plan: Arc::new(plan), lesson: None })
         .ok()?;
     app.press(Press::letter('g'));
@@ -99,11 +110,11 @@ fn seen(plan: Plan, at: &str, view: &View, lang: Lang) -> Option<Screen> {
     while app.is_chasing() {
         app.tick(Span::ZERO);
     }
-    // The line of input stays open when there is no such moment.
+    // The prompt stays open if the time is invalid.
     if app.screen().overlay.is_some() {
         return None;
     }
-    app.command(Command::View(VIEWS.iter().position(|known| known.id == view.name)?));
+    app.command(Command::View(VIEWS.iter().position(|entry| entry.id == view.name)?));
     if view.list {
         app.command(Command::List);
     }
@@ -111,27 +122,28 @@ fn seen(plan: Plan, at: &str, view: &View, lang: Lang) -> Option<Screen> {
     Some(app.screen())
 }
 
-/// The view among the arguments of the book's former directive for screens.
+/// Extracts the view name from the arguments of the former screenshot directive.
 #[doc(hidden)]
 #[must_use]
 pub fn view_of(args: &[String]) -> &str {
-    let named = |name: &str| args.iter().find_map(|word| word.strip_prefix(name));
-    named("görünüm=").or_else(|| named("gorunum=")).unwrap_or("map")
+    let option = |name: &str| args.iter().find_map(|word| word.strip_prefix(name));
+    option("görünüm=").or_else(|| option("gorunum=")).unwrap_or("map")
 }
 
-/// The view that this directive means by a name.
+/// Looks up a dashboard view by name.
 #[doc(hidden)]
 #[must_use]
 pub fn view_named(name: &str) -> Option<&'static views::View> {
-    VIEWS.iter().find(|known| known.id == name)
+    VIEWS.iter().find(|entry| entry.id == name)
 }
 
-/// Its picture, as HTML; none when the scenario, the moment or the view is not there.
+/// Renders a view as HTML, or returns `None` if the scenario, time or view does not exist.
 #[doc(hidden)]
 #[must_use]
 pub fn figure(file: &str, at: &str, view: &str, sources: &dyn Sources) -> Option<String> {
     let plan = load(&[file], &Overrides::default(), sources).value?;
-    let view = View { name: view.to_owned(), list: false, columns: Vec::new(), last: None };
-    let picture = svg(&seen(plan, at, &view, Lang::Tr)?, DisplayOptions::default().theme);
+    let view =
+        ViewTableSpec { name: view.to_owned(), list: false, columns: Vec::new(), last: None };
+    let picture = svg(&render_screen(plan, at, &view, Lang::Tr)?, DisplayOptions::default().theme);
     Some(format!("<div class=\"kare-resim\">{picture}</div>"))
 }

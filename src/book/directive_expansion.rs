@@ -11,41 +11,48 @@ use crate::texts::book_pages::Page;
 pub use crate::texts::escaping::escape_xml as escape;
 use crate::texts::{Key as _, Lang, fold};
 
-use super::directive_parser::{Directive, Part, parts, words};
+use super::directive_parser::{ChapterPart, Directive, split_args, split_chapter};
 use super::glossary::{self, ENGLISH_TERM, Entry};
-use super::quiz_html::question_in;
-use super::source_loader::{Chapter, Shelf, page_name};
+use super::quiz_html::render_question_in;
+use super::source_loader::{BookSources, ChapterSource, page_name};
 use super::static_cluster_picture::bookmark_name;
-use super::worksheet::sheets;
+use super::worksheet::render_worksheets;
 use super::{figure_html, interactive_widgets, listing_html, listings};
 
-/// A chapter as Markdown that mdBook understands.
+#[doc(hidden)]
+pub use crate::aliases::directive_expansion::*;
+
+/// Renders a chapter as Markdown for mdBook.
 #[must_use]
-pub fn page(chapter: &Chapter, shelf: &Shelf) -> String {
+pub fn render_chapter(chapter: &ChapterSource, book: &BookSources) -> String {
     let body = chapter.text.split_once("-->").map_or("", |(_, body)| body);
     let (title, rest) = body.trim_start().split_once('\n').unwrap_or((body, ""));
-    let rest = expand(&glossary::with_english_terms(rest, shelf), &chapter.file, shelf);
-    format!("{title}\n\n{}\n{}", imprint(chapter, shelf), fold_corrections(&rest, shelf.lang))
+    let rest = expand(&glossary::with_english_terms(rest, book), &chapter.file, book);
+    format!(
+        "{title}\n\n{}\n{}",
+        render_byline(chapter, book),
+        collapse_corrections(&rest, book.lang)
+    )
 }
 
-/// How the box of a correction begins.
-const CORRECTION: &str = "<div class=\"duzeltme\"";
+const CORRECTION_START: &str = "<div class=\"duzeltme\"";
 
-/// Folds each section that holds corrections: they speak to those who have read the notes.
-fn fold_corrections(markdown: &str, lang: Lang) -> String {
+/// Collapses each section that has corrections, which matter only to readers of the original notes.
+fn collapse_corrections(markdown: &str, lang: Lang) -> String {
     let (mut sections, mut is_fenced) = (Vec::<String>::new(), false);
     for line in markdown.split_inclusive('\n') {
         is_fenced ^= line.trim_start().starts_with("```");
         let is_heading = line.starts_with("## ") && !is_fenced;
         match sections.last_mut() {
-            // Before the first heading there is no section, so each correction is folded by itself.
+            // There is no section before the first heading, so each correction there is collapsed
+            // separately.
             Some(last) if !is_heading && last.starts_with("## ") => last.push_str(line),
             Some(_) | None => sections.push(line.to_owned()),
         }
     }
     let summary = Listing::ForReadersOfNotes.text(lang);
     let folded = |section: String| {
-        if !section.contains(CORRECTION) {
+        if !section.contains(CORRECTION_START) {
             return section;
         }
         format!(
@@ -55,119 +62,124 @@ fn fold_corrections(markdown: &str, lang: Lang) -> String {
     sections.into_iter().map(folded).collect()
 }
 
-/// Number, length and what should be read before.
-fn imprint(chapter: &Chapter, shelf: &Shelf) -> String {
+/// Renders the chapter number, reading time and prerequisites.
+fn render_byline(chapter: &ChapterSource, book: &BookSources) -> String {
     let front = &chapter.front;
-    let lang = shelf.lang;
+    let lang = book.lang;
     let args = [("number", chapter.number()), ("minutes", &front.minutes.to_string())];
     let mut out = format!("<p class=\"kunye\">{}", Page::Imprint.fill(lang, &args));
     if front.draft {
         out.extend([" · <strong>", Page::Unfinished.text(lang), "</strong>"]);
     }
     let first = format!(" · {}", Page::ReadFirst.text(lang));
-    let before = shelf.chapters.iter().filter(|one| front.needs.contains(&one.front.id));
-    for (place, one) in before.enumerate() {
-        let joint = if place == 0 { first.as_str() } else { "," };
-        let (id, title) = (escape(&one.front.id), escape(&one.front.title));
+    let before = book.chapters.iter().filter(|other| front.needs.contains(&other.front.id));
+    for (index, other) in before.enumerate() {
+        let separator = if index == 0 { first.as_str() } else { "," };
+        let (id, title) = (escape(&other.front.id), escape(&other.front.title));
         // Writing to a String cannot fail.
-        let _ = write!(out, "{joint} <a href=\"{id}.html\">{title}</a>");
+        let _ = write!(out, "{separator} <a href=\"{id}.html\">{title}</a>");
     }
     out + "</p>\n"
 }
 
-/// A text with its directives carried out.
+/// Expands the directives in `text`.
 #[must_use]
-pub fn carried_out(text: &str, shelf: &Shelf) -> String {
-    expand(text, "", shelf)
+pub fn expand_directives(text: &str, book: &BookSources) -> String {
+    expand(text, "", book)
 }
 
-/// A text without markup of its own, for the places that escape it.
-pub(super) fn plain(text: &str, shelf: &Shelf) -> String {
-    let said = |part| match part {
-        Part::Text(text) => text.to_owned(),
-        Part::Directive(one) => match one.word {
-            "terim" => one.args.to_owned(),
-            ENGLISH_TERM => format!(" ({})", one.args),
-            "sayi" => directive_html(&one, "", shelf),
-            _ => plain(one.body.unwrap_or_default(), shelf),
+/// Expands directives without markup, for callers that escape the result.
+pub(super) fn to_plain_text(text: &str, book: &BookSources) -> String {
+    let render = |part| match part {
+        ChapterPart::Text(text) => text.to_owned(),
+        ChapterPart::Directive(directive) => match directive.word {
+            "terim" => directive.args.to_owned(),
+            ENGLISH_TERM => format!(" ({})", directive.args),
+            "sayi" => directive_html(&directive, "", book),
+            _ => to_plain_text(directive.body.unwrap_or_default(), book),
         },
     };
-    parts(text).into_iter().map(said).collect()
+    split_chapter(text).into_iter().map(render).collect()
 }
 
-/// A text of the page in `file` with its directives carried out.
-pub(super) fn expand(text: &str, file: &str, shelf: &Shelf) -> String {
+/// Expands the directives in `text`, which belongs to the page in `file`.
+pub(super) fn expand(text: &str, file: &str, book: &BookSources) -> String {
     let mut out = String::with_capacity(text.len() * 2);
-    for part in parts(text) {
+    for part in split_chapter(text) {
         match part {
-            Part::Text(text) => out.push_str(text),
-            Part::Directive(directive) => out.push_str(&directive_html(&directive, file, shelf)),
+            ChapterPart::Text(text) => out.push_str(text),
+            ChapterPart::Directive(directive) => {
+                out.push_str(&directive_html(&directive, file, book))
+            }
         }
     }
     out
 }
 
-fn directive_html(directive: &Directive<'_>, file: &str, shelf: &Shelf) -> String {
+fn directive_html(directive: &Directive<'_>, file: &str, book: &BookSources) -> String {
     let body = directive.body.unwrap_or_default();
-    let args = words(directive.args);
+    let args = split_args(directive.args);
     let first = args.first().map(String::as_str).unwrap_or_default();
     match directive.word {
-        "an" => moment(&args, shelf),
-        "iddia" => claim(directive, &expand(body, file, shelf), shelf.lang),
+        "an" => render_moment_badge(&args, book),
+        "iddia" => render_claim(directive, &expand(body, file, book), book.lang),
         "sayi" => {
-            let renewed = shelf.played.phrase(first, body).and_then(Result::ok);
-            renewed.unwrap_or_else(|| body.to_owned())
+            let updated = book.played.phrase(first, body).and_then(Result::ok);
+            updated.unwrap_or_else(|| body.to_owned())
         }
-        "elle" => expand(body, file, shelf),
-        "tahmin" => interactive_widgets::bet(first, &plain(body, shelf)),
+        "elle" => expand(body, file, book),
+        "tahmin" => interactive_widgets::render_prediction(first, &to_plain_text(body, book)),
         "yanit" => format!(
             "\n\n<details class=\"yanit\" data-sahne=\"sahne-{}\"><summary>{}</summary>\n\n{}\n\n</details>\n\n",
             escape(first),
-            Listing::Answer.text(shelf.lang),
-            expand(body, file, shelf)
+            Listing::Answer.text(book.lang),
+            expand(body, file, book)
         ),
-        "manifest" => listing_html::manifest(first, body, shelf.lang),
+        "manifest" => listing_html::render_manifest(first, body, book.lang),
         "kubectl" => {
-            let key = (page_name(file).to_owned(), listings::key(directive));
-            let at = bookmark_name(shelf.lang, args.get(1).map_or("", String::as_str));
-            let shown = |it| listing_html::terminal(it, (first, &at), shelf.lang);
-            shelf.played.transcripts.get(&key).map(shown).unwrap_or_default()
+            let key = (page_name(file).to_owned(), listings::block_key(directive));
+            let at = bookmark_name(book.lang, args.get(1).map_or("", String::as_str));
+            let render =
+                |transcript| listing_html::render_terminal(transcript, (first, &at), book.lang);
+            book.played.transcripts.get(&key).map(render).unwrap_or_default()
         }
         "sahne" => {
-            // Other pages lead here, also where nothing was played.
-            let place = || format!("<span id=\"sahne-{}\"></span>", escape(first));
-            shelf.played.stages.get(first).cloned().unwrap_or_else(place)
+            // Other pages link to this anchor, even if the scenarios were not run.
+            let anchor = || format!("<span id=\"sahne-{}\"></span>", escape(first));
+            book.played.stages.get(first).cloned().unwrap_or_else(anchor)
         }
-        "ayar" => shelf.played.dials.get(first).cloned().unwrap_or_default(),
-        "dagilim" => shelf.played.distributions.get(first).cloned().unwrap_or_default(),
+        "ayar" => book.played.dials.get(first).cloned().unwrap_or_default(),
+        "dagilim" => book.played.distributions.get(first).cloned().unwrap_or_default(),
         "cizim" => {
-            let place = || format!("<span id=\"cizim-{}\"></span>", escape(first));
-            shelf.played.drawings.get(first).cloned().unwrap_or_else(place)
+            let anchor = || format!("<span id=\"cizim-{}\"></span>", escape(first));
+            book.played.drawings.get(first).cloned().unwrap_or_else(anchor)
         }
-        "sekil" => {
-            figure_html::framed(first, &expand(body, file, shelf), shelf.played.figures.get(first))
-        }
-        "duzeltmeler" => corrections(&args, shelf),
-        "kagitlar" => sheets(shelf),
-        "terim" => glossary::link(directive.args, shelf),
+        "sekil" => figure_html::render_figure(
+            first,
+            &expand(body, file, book),
+            book.played.figures.get(first),
+        ),
+        "duzeltmeler" => render_correction_list(&args, book),
+        "kagitlar" => render_worksheets(book),
+        "terim" => glossary::link(directive.args, book),
         ENGLISH_TERM => format!(" (<i lang=\"en\">{}</i>)", escape(directive.args)),
-        "duzeltme" => correction(first, shelf),
-        "sinama" => shelf
+        "duzeltme" => render_correction(first, book),
+        "sinama" => book
             .questions
             .iter()
-            .find(|one| one.id == first)
-            .map(|one| question_in(shelf.lang, one))
+            .find(|quiz| quiz.id == first)
+            .map(|quiz| render_question_in(book.lang, quiz))
             .unwrap_or_default(),
-        "alistirma" => exercise(first, shelf),
-        "tuslar" => keys(shelf.lang),
+        "alistirma" => render_exercise(first, book),
+        "tuslar" => render_key_bindings(book.lang),
         _ => String::new(),
     }
 }
 
-/// The glossary with a place for every row; the heading of its table has none.
+/// Adds an anchor to every glossary row except the table header.
 #[must_use]
-pub fn with_places(glossary: &str) -> String {
-    let placed = |line: &str| match Entry::of(line) {
+pub fn add_glossary_anchors(glossary: &str) -> String {
+    let add_anchor = |line: &str| match Entry::of(line) {
         Some(entry) => {
             let opening = format!("| <span id=\"{}\" lang=\"en\">", entry.id());
             let Entry { english, turkish, .. } = entry;
@@ -176,28 +188,28 @@ pub fn with_places(glossary: &str) -> String {
         }
         None => line.to_owned(),
     };
-    glossary.lines().map(placed).collect::<Vec<_>>().join("\n")
+    glossary.lines().map(add_anchor).collect::<Vec<_>>().join("\n")
 }
 
-/// The badge before a passage that belongs to a moment.
-fn moment(args: &[String], shelf: &Shelf) -> String {
-    let [scenario, mark, ..] = args else { return String::new() };
-    // Other pages lead here.
-    let place = fold(&format!("{scenario}-{mark}")).replace(' ', "-");
-    let shown = shelf.played.moments.get(&(scenario.clone(), mark.clone()));
-    let (lang, mark) = (shelf.lang, escape(&bookmark_name(shelf.lang, mark)));
-    let words = if let Some((stage, look)) = shown {
-        let words = Page::ShowOnStage.fill(lang, &[("mark", mark)]);
-        format!("<a href=\"#sahne-{stage}\" data-i=\"{look}\">{words}</a>")
+/// Renders the badge that ties a passage to a bookmark of a scenario.
+fn render_moment_badge(args: &[String], book: &BookSources) -> String {
+    let [scenario, bookmark, ..] = args else { return String::new() };
+    // Other pages link to this anchor.
+    let anchor = fold(&format!("{scenario}-{bookmark}")).replace(' ', "-");
+    let target = book.played.moments.get(&(scenario.clone(), bookmark.clone()));
+    let (lang, bookmark) = (book.lang, escape(&bookmark_name(book.lang, bookmark)));
+    let label = if let Some((stage, sample)) = target {
+        let label = Page::ShowOnStage.fill(lang, &[("mark", bookmark)]);
+        format!("<a href=\"#sahne-{stage}\" data-i=\"{sample}\">{label}</a>")
     } else {
         let scenario = format!("<code>{}</code>", escape(scenario));
         Page::Moment
-            .fill(lang, &[("scenario", scenario), ("mark", format!("<strong>{mark}</strong>"))])
+            .fill(lang, &[("scenario", scenario), ("mark", format!("<strong>{bookmark}</strong>"))])
     };
-    format!("<p class=\"an\" id=\"an-{}\">{words}</p>\n", escape(&place))
+    format!("<p class=\"an\" id=\"an-{}\">{label}</p>\n", escape(&anchor))
 }
 
-fn claim(directive: &Directive<'_>, body: &str, lang: Lang) -> String {
+fn render_claim(directive: &Directive<'_>, body: &str, lang: Lang) -> String {
     let scenario = directive.args.split_once(':').map_or("", |(name, _)| name.trim());
     format!(
         "<span title=\"{}\">{body} <b role=\"img\" aria-label=\"{}\">✔</b></span>",
@@ -206,8 +218,7 @@ fn claim(directive: &Directive<'_>, body: &str, lang: Lang) -> String {
     )
 }
 
-/// In what way a note is not right.
-fn verdict(correction: &Correction) -> Page {
+fn verdict_label(correction: &Correction) -> Page {
     match correction.verdict {
         Verdict::Wrong => Page::Wrong,
         Verdict::Outdated => Page::Outdated,
@@ -217,74 +228,88 @@ fn verdict(correction: &Correction) -> Page {
     }
 }
 
-fn correction(id: &str, shelf: &Shelf) -> String {
-    let Some(one) = shelf.corrections.iter().find(|one| one.id == id) else {
+fn render_correction(id: &str, book: &BookSources) -> String {
+    let Some(correction) = book.corrections.iter().find(|correction| correction.id == id) else {
         return String::new();
     };
-    let say = |text: Page| text.fill(shelf.lang, &[("verdict", verdict(one).text(shelf.lang))]);
-    let [noted, why, truth] = match one.verdict {
-        // Of what is missing nobody can say that it was written.
+    let localize = |text: Page| {
+        text.fill(book.lang, &[("verdict", verdict_label(correction).text(book.lang))])
+    };
+    let [noted, reason, truth] = match correction.verdict {
+        // An omission cannot be quoted from the notes.
         Verdict::Missing => [Page::NotNoted, Page::WhySkipped, Page::InFull],
         Verdict::Right => [Page::Noted, Page::WhyApt, Page::Addition],
         Verdict::Wrong | Verdict::Outdated | Verdict::Imprecise => {
             [Page::Noted, Page::WhyPlausible, Page::Truth]
         }
     };
-    let mut out = format!("\n\n{CORRECTION} id=\"{id}\">");
-    for (head, text) in [(noted, &one.claim), (why, &one.natural), (truth, &one.truth)] {
-        let _ = write!(out, "<p><b>{}</b> {}</p>", say(head), escape(text));
+    let mut out = format!("\n\n{CORRECTION_START} id=\"{id}\">");
+    for (head, text) in
+        [(noted, &correction.claim), (reason, &correction.natural), (truth, &correction.truth)]
+    {
+        let _ = write!(out, "<p><b>{}</b> {}</p>", localize(head), escape(text));
     }
-    let run = Some(&one.scenario).filter(|name| !name.is_empty());
-    let run =
-        run.map(|name| format!("{} <code>prova run {}</code>", say(Page::TryIt), escape(name)));
-    let source = Some(&one.reference).filter(|place| !place.is_empty()).map(|place| {
-        let host = place.split('/').next().unwrap_or_default();
-        format!("{} <a href=\"https://{}\">{}</a>", say(Page::Source), escape(place), escape(host))
+    let run = Some(&correction.scenario).filter(|name| !name.is_empty());
+    let run = run
+        .map(|name| format!("{} <code>prova run {}</code>", localize(Page::TryIt), escape(name)));
+    let source = Some(&correction.reference).filter(|url| !url.is_empty()).map(|url| {
+        let host = url.split('/').next().unwrap_or_default();
+        format!(
+            "{} <a href=\"https://{}\">{}</a>",
+            localize(Page::Source),
+            escape(url),
+            escape(host)
+        )
     });
-    let more: Vec<String> = run.into_iter().chain(source).collect();
-    if !more.is_empty() {
-        let _ = write!(out, "<p class=\"kaynak\">{}</p>", more.join(" · "));
+    let links: Vec<String> = run.into_iter().chain(source).collect();
+    if !links.is_empty() {
+        let _ = write!(out, "<p class=\"kaynak\">{}</p>", links.join(" · "));
     }
     out + "</div>\n\n"
 }
 
-/// Sentences of the notes; each leads to its correction in its chapter.
-fn corrections(ids: &[String], shelf: &Shelf) -> String {
+/// Lists statements from the notes, each linked to its correction.
+fn render_correction_list(ids: &[String], book: &BookSources) -> String {
     let mut out = String::from("\n\n<ul class=\"notlar\">");
-    for one in ids.iter().filter_map(|id| shelf.corrections.iter().find(|one| one.id == *id)) {
-        let named = format!("{{{{#duzeltme {}}}}}", one.id);
-        let chapter = shelf.chapters.iter().find(|chapter| chapter.text.contains(&named));
+    for correction in
+        ids.iter().filter_map(|id| book.corrections.iter().find(|correction| correction.id == *id))
+    {
+        let directive = format!("{{{{#duzeltme {}}}}}", correction.id);
+        let chapter = book.chapters.iter().find(|chapter| chapter.text.contains(&directive));
         let page = chapter.map_or("ek-duzeltmeler", |chapter| &chapter.front.id);
-        let (id, claim, verdict) = (&one.id, escape(&one.claim), verdict(one).text(shelf.lang));
+        let (id, claim, verdict) =
+            (&correction.id, escape(&correction.claim), verdict_label(correction).text(book.lang));
         let _ = write!(out, "<li><a href=\"{page}.html#{id}\">{claim}</a> ({verdict})</li>");
     }
     out + "</ul>\n\n"
 }
 
-fn exercise(id: &str, shelf: &Shelf) -> String {
-    let folder = shelf.root.join(format!("scenarios/exercises/{id}"));
+fn render_exercise(id: &str, book: &BookSources) -> String {
+    let folder = book.root.join(format!("scenarios/exercises/{id}"));
     let read = |name: &str| std::fs::read_to_string(folder.join(name)).unwrap_or_default();
-    let (title, text) = match shelf.lang {
+    let (title, text) = match book.lang {
         Lang::Tr => (
-            parse("exercise.ron", &read("exercise.ron")).value.map(|one| one.title),
+            parse("exercise.ron", &read("exercise.ron")).value.map(|exercise| exercise.title),
             read("text.md"),
         ),
         Lang::En => {
             let english = super::translation_overlay::parse("en.ron", &read("en.ron")).value;
             (
-                english.and_then(|mut it| it.entries.remove("title")).map(|it| it.1),
+                english
+                    .and_then(|mut overlay| overlay.entries.remove("title"))
+                    .map(|entry| entry.1),
                 read("text.en.md"),
             )
         }
     };
-    // The title stands on the box already.
+    // The box already shows the title.
     let lines = text.lines().filter(|line| !line.starts_with("# "));
-    let text: Vec<String> = lines.map(sentence).collect();
+    let text: Vec<String> = lines.map(escape_list_marker).collect();
     let text = text.join("\n");
     let short = id.splitn(3, '-').take(2).collect::<Vec<_>>().join("-");
     let title = escape(&title.unwrap_or_default());
     let (name, start) =
-        (Page::Exercise.text(shelf.lang), Page::ToStart.fill(shelf.lang, &[("id", &short)]));
+        (Page::Exercise.text(book.lang), Page::ToStart.fill(book.lang, &[("id", &short)]));
     format!(
         "\n\n<section class=\"alistirma\">\n\n\
          ### {name} {short}: {title}\n\n{text}\n\n{start}\n\n\
@@ -292,11 +317,11 @@ fn exercise(id: &str, shelf: &Shelf) -> String {
     )
 }
 
-/// The keys of the dashboard, from the table that the dashboard itself obeys.
-fn keys(lang: Lang) -> String {
+/// Renders the dashboard's key bindings from the table that the dashboard uses.
+fn render_key_bindings(lang: Lang) -> String {
     let [caption, key, command, effect, palette] =
         [Page::Keys, Page::Key, Page::Command, Page::Effect, Page::FromPalette]
-            .map(|it| it.text(lang));
+            .map(|label| label.text(lang));
     let mut out = format!(
         "\n\n<div class=\"table-wrapper\">\n<table class=\"tuslar\">\
          <caption>{caption}</caption><thead><tr>\
@@ -321,9 +346,9 @@ fn keys(lang: Lang) -> String {
         );
     }
     for binding in BINDINGS {
-        let shown: Vec<String> = binding.keys.iter().map(|key| kbd(&key.to_string())).collect();
-        let shown = if shown.is_empty() { palette.to_owned() } else { shown.join(" ") };
-        row(shown, binding.name.template(lang), binding.help.template(lang));
+        let keys: Vec<String> = binding.keys.iter().map(|key| kbd(&key.to_string())).collect();
+        let keys = if keys.is_empty() { palette.to_owned() } else { keys.join(" ") };
+        row(keys, binding.name.template(lang), binding.help.template(lang));
     }
     out + "</tbody></table>\n</div>\n\n"
 }
@@ -332,9 +357,9 @@ fn kbd(key: &str) -> String {
     format!("<kbd>{}</kbd>", escape(key))
 }
 
-/// A line that begins with a number and a full stop is a sentence here, not an item of a list.
-fn sentence(line: &str) -> String {
-    let rest = line.trim_start_matches(|letter: char| letter.is_ascii_digit());
+/// Escapes a leading number and period, so that Markdown does not start a list.
+fn escape_list_marker(line: &str) -> String {
+    let rest = line.trim_start_matches(|ch: char| ch.is_ascii_digit());
     match rest.strip_prefix(". ") {
         Some(after) if rest.len() < line.len() => {
             format!("{}\\. {after}", &line[..line.len() - rest.len()])
@@ -349,19 +374,19 @@ mod tests {
     use crate::course::quiz::{Quiz, QuizKind};
 
     #[test]
-    fn directives_become_boxes_and_front_matter_goes() {
+    fn directives_are_expanded_and_front_matter_is_removed() {
         let text = "<!-- ders\n(id: \"x\", title: \"X\", minutes: 1)\n-->\n# X\n{{#an node-failure \"çökme\"}}\n{{#iddia a: b}}Evet.{{/iddia}}\n{{#sinama 1-1}}";
-        let ask = Quiz {
+        let quiz = Quiz {
             id: "1-1".to_owned(),
             ask: "3 > 2 mi?".to_owned(),
             kind: QuizKind::Short(vec!["evet".to_owned()]),
             why: "çünkü".to_owned(),
         };
-        let shelf = Shelf { questions: vec![ask], ..Shelf::default() };
+        let book = BookSources { questions: vec![quiz], ..BookSources::default() };
         let parsed = crate::course::chapter::parse("x.md", text).value.expect("readable");
         let (file, front) = ("x.md".to_owned(), parsed.head);
-        let chapter = Chapter { file, front, text: text.to_owned() };
-        let out = page(&chapter, &shelf);
+        let chapter = ChapterSource { file, front, text: text.to_owned() };
+        let out = render_chapter(&chapter, &book);
         assert!(!out.contains("ders") && out.contains("# X"), "{out}");
         assert!(
             out.contains("çökme") && out.contains("Evet.") && out.contains("3 &gt; 2"),

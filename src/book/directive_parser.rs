@@ -1,110 +1,117 @@
-//! Directives in a chapter: `{{#word arguments}}`, some with a text and `{{/word}}` behind it.
+//! Parses the directives in a chapter: `{{#word arguments}}`, optionally followed by a body and `{{/word}}`.
 
-/// One directive.
+#[doc(hidden)]
+pub use crate::aliases::directive_parser::*;
+
+/// A parsed directive.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Directive<'t> {
-    /// `an`, `iddia`, `sahne`, …: `book/README.md` has them all.
+    /// The directive's name, such as `an`, `iddia` or `sahne`. See `book/README.md` for the full list.
     pub word: &'t str,
-    /// What stands behind the word.
+    /// The arguments after the name.
     pub args: &'t str,
-    /// The text up to `{{/word}}`, for the words that have one.
+    /// The text up to `{{/word}}`, for directives that have a body.
     pub body: Option<&'t str>,
-    /// The line on which it begins, from 1.
+    /// The 1-based line on which the directive starts.
     pub line: usize,
 }
 
-/// A chapter, cut at its directives.
+/// A piece of a chapter: text or a directive.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Part<'t> {
-    /// Markdown as it is.
+pub enum ChapterPart<'t> {
+    /// Plain Markdown.
     Text(&'t str),
     /// A directive.
     Directive(Directive<'t>),
 }
 
-/// Directives that enclose a text.
+/// The directives that have a body.
 const WITH_BODY: &[&str] =
     &["iddia", "tahmin", "sayi", "elle", "yanit", "manifest", "kubectl", "sekil"];
 
 impl Directive<'_> {
-    /// Whether its text is a listing, which holds no directives and is no prose.
+    /// Whether the body is a code listing, which is not scanned for directives or prose.
     pub(super) fn is_literal(&self) -> bool {
         matches!(self.word, "manifest" | "kubectl")
     }
 }
 
-/// Where a slice of `text` begins in it.
+/// The byte offset of a subslice in `text`.
 pub(super) fn offset_of(text: &str, slice: &str) -> usize {
     slice.as_ptr().addr().saturating_sub(text.as_ptr().addr()).min(text.len())
 }
 
-/// The line of `text` on which a slice of it begins, from 1.
+/// The 1-based line on which a subslice of `text` starts.
 pub(super) fn line_of(text: &str, slice: &str) -> usize {
     text.get(..offset_of(text, slice)).unwrap_or_default().matches('\n').count() + 1
 }
 
-/// The marks of directives that are never closed or never opened, each with its line.
-pub(super) fn strays(text: &str) -> Vec<(usize, &str)> {
-    let bodies = directives(text).filter(|one| !one.is_literal()).filter_map(|one| one.body);
+/// The unmatched opening and closing tags, with their lines.
+pub(super) fn unmatched_tags(text: &str) -> Vec<(usize, &str)> {
+    let bodies = directives(text)
+        .filter(|directive| !directive.is_literal())
+        .filter_map(|directive| directive.body);
     let mut found = Vec::new();
-    for part in std::iter::once(text).chain(bodies).flat_map(parts) {
-        let Part::Text(prose) = part else { continue };
+    for part in std::iter::once(text).chain(bodies).flat_map(split_chapter) {
+        let ChapterPart::Text(prose) = part else { continue };
         for (at, _) in prose.match_indices("{{#").chain(prose.match_indices("{{/")) {
-            let mark = prose[at..].lines().next().unwrap_or_default();
-            if !in_code(&text[..offset_of(text, mark)]) {
-                found.push((line_of(text, mark), mark));
+            let tag = prose[at..].lines().next().unwrap_or_default();
+            if !in_code_block(&text[..offset_of(text, tag)]) {
+                found.push((line_of(text, tag), tag));
             }
         }
     }
     found
 }
 
-/// Cuts a chapter at its directives; what is never closed stays text.
+/// Splits a chapter into text and directives. An unclosed directive stays text.
 ///
-/// Code blocks are passed over, so that the book can show a directive.
+/// Code blocks are skipped, so that the book can show directives.
 #[must_use]
-pub fn parts(text: &str) -> Vec<Part<'_>> {
+pub fn split_chapter(text: &str) -> Vec<ChapterPart<'_>> {
     let mut parts = Vec::new();
-    let (mut told, mut at) = (0, 0);
-    while let Some(found) = text[at..].find("{{#") {
-        let start = at + found;
-        let Some((directive, end)) = read(text, start).filter(|_| !in_code(&text[..start])) else {
+    let (mut consumed, mut at) = (0, 0);
+    while let Some(offset) = text[at..].find("{{#") {
+        let start = at + offset;
+        let Some((directive, end)) =
+            parse_directive(text, start).filter(|_| !in_code_block(&text[..start]))
+        else {
             at = start + 3;
             continue;
         };
-        if told < start {
-            parts.push(Part::Text(&text[told..start]));
+        if consumed < start {
+            parts.push(ChapterPart::Text(&text[consumed..start]));
         }
-        parts.push(Part::Directive(directive));
-        (told, at) = (end, end);
+        parts.push(ChapterPart::Directive(directive));
+        (consumed, at) = (end, end);
     }
-    if told < text.len() {
-        parts.push(Part::Text(&text[told..]));
+    if consumed < text.len() {
+        parts.push(ChapterPart::Text(&text[consumed..]));
     }
     parts
 }
 
-/// All directives of a chapter, also those inside the text of another.
+/// All directives of a chapter, including nested ones.
 pub fn directives(text: &str) -> impl Iterator<Item = Directive<'_>> {
-    let mut all = Vec::new();
-    for part in parts(text) {
-        let Part::Directive(directive) = part else { continue };
+    let mut found = Vec::new();
+    for part in split_chapter(text) {
+        let ChapterPart::Directive(directive) = part else { continue };
         let body = directive.body.filter(|_| !directive.is_literal());
-        let inside = body.into_iter().flat_map(directives);
-        let below = body.map_or(0, |body| line_of(text, body) - 1);
-        let inside: Vec<Directive<'_>> =
-            inside.map(|one| Directive { line: one.line + below, ..one }).collect();
-        all.push(directive);
-        all.extend(inside);
+        let nested = body.into_iter().flat_map(directives);
+        let line_offset = body.map_or(0, |body| line_of(text, body) - 1);
+        let nested: Vec<Directive<'_>> =
+            nested.map(|inner| Directive { line: inner.line + line_offset, ..inner }).collect();
+        found.push(directive);
+        found.extend(nested);
     }
-    all.into_iter()
+    found.into_iter()
 }
 
-fn read(text: &str, start: usize) -> Option<(Directive<'_>, usize)> {
+fn parse_directive(text: &str, start: usize) -> Option<(Directive<'_>, usize)> {
     let inside = start + 3;
     let close = inside + text[inside..].find("}}")?;
-    let said = &text[inside..close];
-    let (word, args) = said.split_once(char::is_whitespace).unwrap_or((said, ""));
+    let tag = &text[inside..close];
+    let (word, args) = tag.split_once(char::is_whitespace).unwrap_or((tag, ""));
     let mut end = close + 2;
     let mut body = None;
     if WITH_BODY.contains(&word) {
@@ -122,22 +129,22 @@ fn read(text: &str, start: usize) -> Option<(Directive<'_>, usize)> {
 }
 
 /// Whether a fenced block is open at the end of `before`.
-fn in_code(before: &str) -> bool {
+fn in_code_block(before: &str) -> bool {
     before.lines().filter(|line| line.trim_start().starts_with("```")).count() % 2 == 1
 }
 
-/// Splits arguments at blanks, but keeps what stands in quotes: `a yer="b c"` is `a`, `yer=b c`.
+/// Splits arguments at whitespace outside quotes: `a yer="b c"` becomes `a` and `yer=b c`.
 #[must_use]
-pub fn words(args: &str) -> Vec<String> {
+pub fn split_args(args: &str) -> Vec<String> {
     let mut words = vec![String::new()];
     let mut quoted = false;
-    for letter in args.chars() {
-        match letter {
+    for ch in args.chars() {
+        match ch {
             '"' => quoted = !quoted,
-            letter if letter.is_whitespace() && !quoted => words.push(String::new()),
-            letter => {
+            ch if ch.is_whitespace() && !quoted => words.push(String::new()),
+            ch => {
                 if let Some(word) = words.last_mut() {
-                    word.push(letter);
+                    word.push(ch);
                 }
             }
         }
@@ -151,27 +158,30 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_chapter_is_cut_at_its_directives() {
+    fn chapter_is_split_at_directives() {
         let text = "bir\n{{#an s \"yer imi\"}}\niki {{#iddia s: never(x)}}\nDoğru.\n{{/iddia}} üç";
-        let found = parts(text);
+        let found = split_chapter(text);
         assert_eq!(found.len(), 5);
-        let all: Vec<Directive<'_>> = directives(text).collect();
-        assert_eq!((all[0].word, all[0].line), ("an", 2));
-        assert_eq!(words(all[0].args), ["s", "yer imi"]);
-        assert_eq!((all[1].args, all[1].body, all[1].line), ("s: never(x)", Some("Doğru."), 3));
+        let found: Vec<Directive<'_>> = directives(text).collect();
+        assert_eq!((found[0].word, found[0].line), ("an", 2));
+        assert_eq!(split_args(found[0].args), ["s", "yer imi"]);
+        assert_eq!(
+            (found[1].args, found[1].body, found[1].line),
+            ("s: never(x)", Some("Doğru."), 3)
+        );
     }
 
     #[test]
-    fn a_number_inside_a_claim_is_found_too() {
+    fn nested_directive_is_found() {
         let text = "bir\n{{#iddia s: never(x)}}{{#sayi fark}}49{{/sayi}} saniye{{/iddia}}";
-        let all: Vec<Directive<'_>> = directives(text).collect();
-        assert_eq!((all[1].word, all[1].args, all[1].body), ("sayi", "fark", Some("49")));
-        assert_eq!(all[1].line, 2);
+        let found: Vec<Directive<'_>> = directives(text).collect();
+        assert_eq!((found[1].word, found[1].args, found[1].body), ("sayi", "fark", Some("49")));
+        assert_eq!(found[1].line, 2);
     }
 
     #[test]
-    fn code_and_open_ends_stay_text() {
+    fn code_blocks_and_unclosed_directives_stay_text() {
         let text = "```\n{{#an s x}}\n```\n{{#iddia s: hiç kapanmaz}} son";
-        assert_eq!(parts(text), [Part::Text(text)]);
+        assert_eq!(split_chapter(text), [ChapterPart::Text(text)]);
     }
 }

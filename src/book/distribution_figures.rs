@@ -1,4 +1,4 @@
-//! Distributions over many seeds beside published quantiles: their schema, their runs and their HTML.
+//! The schema, runs and HTML of figures that compare distributions over many seeds with published quantiles.
 
 use std::sync::Arc;
 
@@ -8,37 +8,38 @@ use crate::figures::distribution::{Chart, Curve, Reference, svg};
 use crate::lab::{measure, sweep};
 use crate::texts::Lang;
 
-use super::Fault;
-use super::chapter_ron_schema::Stages;
+use super::BookError;
+use super::chapter_ron_schema::ChapterSpec;
 use super::directive_expansion::escape;
-use super::interactive_widgets::figure;
-use super::run_cache::Played;
-use super::scenario_measurements::plan;
-use super::source_loader::{Disk, Shelf, scenario_file};
+use super::interactive_widgets::open_figure;
+use super::run_cache::ChapterResults;
+use super::scenario_measurements::load_plan;
+use super::source_loader::{BookSources, ProjectDirectory, scenario_file};
 
 /// Cumulative curves of one measure.
 #[derive(Clone, Debug, PartialEq, Deserialize)]
 #[non_exhaustive]
-pub struct Distribution {
-    /// Its name in `{{#dagilim …}}`.
+#[serde(rename = "Distribution")]
+pub struct DistributionFigureSpec {
+    /// The id used in `{{#dagilim …}}`.
     pub id: String,
-    /// What to see.
+    /// The figure's caption.
     pub title: String,
-    /// What is measured, as `prova sweep --measure` names it.
+    /// The measure, as named in `prova sweep --measure`.
     pub measure: String,
-    /// The same in words.
+    /// The axis label.
     pub axis: String,
-    /// With how many seeds each curve is played.
+    /// The number of seeds per curve.
     pub seeds: u64,
     /// The curves.
-    pub curves: Vec<Series>,
+    pub curves: Vec<CurveSpec>,
     /// The percentiles at which values were published.
     #[serde(default)]
     pub percents: Vec<u8>,
-    /// What the legend calls the published values.
+    /// The legend label of the published values.
     #[serde(default)]
     pub published_in: String,
-    /// Whose they are, in a sentence below the picture.
+    /// The attribution of the published values, shown below the figure.
     #[serde(default)]
     pub credit: String,
 }
@@ -46,13 +47,14 @@ pub struct Distribution {
 /// One curve.
 #[derive(Clone, Debug, PartialEq, Deserialize)]
 #[non_exhaustive]
-pub struct Series {
-    /// Its name in the legend. Default: the values of `set`.
+#[serde(rename = "Series")]
+pub struct CurveSpec {
+    /// The legend label. Default: the values of `set`.
     #[serde(default)]
     pub name: String,
     /// The scenario.
     pub run: String,
-    /// Settings that are not the scenario's.
+    /// Setting overrides.
     #[serde(default)]
     pub set: Vec<String>,
     /// The published value at each of `percents`.
@@ -60,7 +62,7 @@ pub struct Series {
     pub published: Vec<f64>,
 }
 
-impl Series {
+impl CurveSpec {
     fn label(&self) -> String {
         if !self.name.is_empty() {
             return self.name.clone();
@@ -70,37 +72,51 @@ impl Series {
     }
 }
 
-impl Shelf {
-    /// Plays every seed of every curve.
+impl BookSources {
+    /// Runs every seed of every curve.
     pub(super) fn sweep_distributions(
         &self,
-        all: &[(String, Stages)],
-        played: &mut Played,
-        faults: &mut Vec<Fault>,
+        chapters: &[(String, ChapterSpec)],
+        results: &mut ChapterResults,
+        errors: &mut Vec<BookError>,
     ) {
-        for (file, stages) in all {
-            for one in &stages.distributions {
-                let swept = self.runs.each(one.curves.iter().collect(), |it| self.values(one, it));
+        for (file, chapter) in chapters {
+            for spec in &chapter.distributions {
+                let swept = self.runs.parallel_map(spec.curves.iter().collect(), |series| {
+                    self.sample_series(spec, series)
+                });
                 match swept.into_iter().collect::<Result<Vec<_>, _>>() {
                     Ok(values) => {
-                        played.distributions.insert(one.id.clone(), framed(Lang::Tr, one, &values));
-                        played.recorded.distributions.insert(one.id.clone(), values);
+                        results
+                            .distributions
+                            .insert(spec.id.clone(), render_figure(Lang::Tr, spec, &values));
+                        results.recorded.distributions.insert(spec.id.clone(), values);
                     }
-                    Err(why) => faults.push(Fault::at(file, (1, format!("`{}`: {why}", one.id)))),
+                    Err(error) => {
+                        errors.push(BookError::at(file, (1, format!("`{}`: {error}", spec.id))))
+                    }
                 }
             }
         }
     }
 
-    fn values(&self, of: &Distribution, series: &Series) -> Result<Vec<u64>, String> {
-        let name = &of.measure;
+    fn sample_series(
+        &self,
+        spec: &DistributionFigureSpec,
+        series: &CurveSpec,
+    ) -> Result<Vec<u64>, String> {
+        let name = &spec.measure;
         let measure = measure(name).ok_or_else(|| format!("`{name}` diye bir ölçü yok"))?;
-        if ![0, of.percents.len()].contains(&series.published.len()) {
+        if ![0, spec.percents.len()].contains(&series.published.len()) {
             return Err("`published`, `percents` ile aynı uzunlukta olmalı".to_owned());
         }
-        let plan = plan(&scenario_file(&series.run), (None, &series.set), &Disk(&self.root))?;
-        let swept = sweep(&Arc::new(plan), 1..=of.seeds, &[measure], &|_| {});
-        let values = swept.map_err(|why| why.to_string())?.values(0);
+        let plan = load_plan(
+            &scenario_file(&series.run),
+            (None, &series.set),
+            &ProjectDirectory(&self.root),
+        )?;
+        let swept = sweep(&Arc::new(plan), 1..=spec.seeds, &[measure], &|_| {});
+        let values = swept.map_err(|error| error.to_string())?.values(0);
         if values.is_empty() {
             return Err(format!("`{name}` bu koşularda hiç oluşmadı"));
         }
@@ -108,29 +124,41 @@ impl Shelf {
     }
 }
 
-/// The figure in a wide and a narrow layout; `values` are those of each curve.
-pub(super) fn framed(lang: Lang, of: &Distribution, values: &[Vec<u64>]) -> String {
-    let curves = of.curves.iter().zip(values);
-    let curves = curves.map(|(it, values)| Curve { label: it.label(), values: values.clone() });
-    let published = of.curves.iter().enumerate().filter(|(_, it)| !it.published.is_empty());
-    let references = published.map(|(place, it)| Reference {
-        label: format!("{}, {}", it.label(), of.published_in),
-        quantiles: of.percents.iter().copied().map(f64::from).zip(it.published.clone()).collect(),
-        beside: Some(place),
+/// Renders the figure in a wide and a narrow layout. `values` has the samples of each curve.
+pub(super) fn render_figure(
+    lang: Lang,
+    spec: &DistributionFigureSpec,
+    values: &[Vec<u64>],
+) -> String {
+    let curves = spec.curves.iter().zip(values);
+    let curves =
+        curves.map(|(series, values)| Curve { label: series.label(), values: values.clone() });
+    let published =
+        spec.curves.iter().enumerate().filter(|(_, series)| !series.published.is_empty());
+    let references = published.map(|(index, series)| Reference {
+        label: format!("{}, {}", series.label(), spec.published_in),
+        quantiles: spec
+            .percents
+            .iter()
+            .copied()
+            .map(f64::from)
+            .zip(series.published.clone())
+            .collect(),
+        beside: Some(index),
     });
     let chart = [Chart {
-        title: of.measure.clone(),
-        is_time: measure(&of.measure).is_some_and(|measure| measure.unit == "ms"),
+        title: spec.measure.clone(),
+        is_time: measure(&spec.measure).is_some_and(|measure| measure.unit == "ms"),
         curves: curves.collect(),
         references: references.collect(),
     }];
     // A blank line would end the HTML.
-    let drawn = |narrow| svg(&of.axis, &chart, narrow, lang).replace('\n', "");
+    let draw = |narrow| svg(&spec.axis, &chart, narrow, lang).replace('\n', "");
     format!(
         "{}<div class=\"wide\">{}</div><div class=\"narrow\">{}</div>\n<p class=\"kaynak\">{}</p></figure>\n\n",
-        figure(("dagilim", &of.id), "", &of.title),
-        drawn(false),
-        drawn(true),
-        escape(&of.credit),
+        open_figure(("dagilim", &spec.id), "", &spec.title),
+        draw(false),
+        draw(true),
+        escape(&spec.credit),
     )
 }

@@ -8,14 +8,14 @@ use std::path::{Path, PathBuf};
 
 /// A temporary folder that is laid out like a checkout; it is removed when dropped.
 #[derive(Debug)]
-pub struct Unpacked(PathBuf);
+pub struct UnpackedBook(PathBuf);
 
-impl Unpacked {
+impl UnpackedBook {
     /// Unpacks the book and its scenarios into a new folder inside `parent`.
     ///
-    /// Errors: the system's reason.
-    pub fn inside(parent: &Path) -> io::Result<Unpacked> {
-        let unpacked = Unpacked(new_folder(parent)?);
+    /// Errors: any I/O error.
+    pub fn new_in(parent: &Path) -> io::Result<UnpackedBook> {
+        let unpacked = UnpackedBook(create_unique_dir(parent)?);
         let root = unpacked.root();
         for (name, files) in [
             ("scenarios", &prova_scenarios::SCENARIOS),
@@ -38,14 +38,14 @@ impl Unpacked {
     }
 }
 
-impl Drop for Unpacked {
+impl Drop for UnpackedBook {
     fn drop(&mut self) {
         let _ = fs::remove_dir_all(&self.0);
     }
 }
 
 /// Creates a folder that did not exist before: other users may write to `parent` too.
-fn new_folder(parent: &Path) -> io::Result<PathBuf> {
+fn create_unique_dir(parent: &Path) -> io::Result<PathBuf> {
     let builder = &mut DirBuilder::new();
     #[cfg(unix)]
     std::os::unix::fs::DirBuilderExt::mode(builder, 0o700);
@@ -53,7 +53,7 @@ fn new_folder(parent: &Path) -> io::Result<PathBuf> {
     loop {
         let folder = parent.join(format!("prova-book-{}-{number}", std::process::id()));
         match builder.create(&folder) {
-            Err(why) if why.kind() == ErrorKind::AlreadyExists => number += 1,
+            Err(error) if error.kind() == ErrorKind::AlreadyExists => number += 1,
             created => return created.map(|()| folder),
         }
     }
@@ -65,8 +65,8 @@ mod tests {
 
     use super::*;
 
-    /// What lies in `book` and is no source of the pages.
-    const NO_SOURCES: [&str; 8] = [
+    /// The entries of `book` that are not page sources.
+    const NON_SOURCE_FILES: [&str; 8] = [
         "Cargo.toml",
         "LICENSE-APACHE",
         "LICENSE-MIT",
@@ -77,27 +77,27 @@ mod tests {
         "pictures",
     ];
 
-    fn sources(root: &Path) -> BTreeMap<PathBuf, Vec<u8>> {
-        let (mut found, mut open) =
+    fn read_sources(root: &Path) -> BTreeMap<PathBuf, Vec<u8>> {
+        let (mut files, mut pending) =
             (BTreeMap::new(), vec![root.join("book"), root.join("scenarios")]);
-        while let Some(path) = open.pop() {
-            if NO_SOURCES.iter().any(|name| path == root.join("book").join(name)) {
+        while let Some(path) = pending.pop() {
+            if NON_SOURCE_FILES.iter().any(|name| path == root.join("book").join(name)) {
                 continue;
             }
             if path.is_dir() {
-                open.extend(fs::read_dir(&path).unwrap().map(|entry| entry.unwrap().path()));
+                pending.extend(fs::read_dir(&path).unwrap().map(|entry| entry.unwrap().path()));
             } else {
-                found.insert(path.strip_prefix(root).unwrap().to_owned(), fs::read(&path).unwrap());
+                files.insert(path.strip_prefix(root).unwrap().to_owned(), fs::read(&path).unwrap());
             }
         }
-        found
+        files
     }
 
     #[test]
     fn the_unpacked_book_has_every_source_of_the_checkout() {
-        let unpacked = Unpacked::inside(&std::env::temp_dir()).unwrap();
-        let embedded = sources(unpacked.root());
-        let checkout = sources(Path::new(concat!(env!("CARGO_MANIFEST_DIR"), "/../..")));
+        let unpacked = UnpackedBook::new_in(&std::env::temp_dir()).unwrap();
+        let embedded = read_sources(unpacked.root());
+        let checkout = read_sources(Path::new(concat!(env!("CARGO_MANIFEST_DIR"), "/../..")));
         assert!(checkout.contains_key(Path::new("book/src/SUMMARY.md")));
         for (name, bytes) in &checkout {
             // Cargo does not notice a new file in an embedded folder.
@@ -108,9 +108,10 @@ mod tests {
 
     #[test]
     fn each_copy_has_its_own_folder_and_removes_it() {
-        let [one, other] = [(); 2].map(|()| Unpacked::inside(&std::env::temp_dir()).unwrap());
-        assert_ne!(one.root(), other.root());
-        let folder = Unpacked::inside(one.root()).unwrap().root().to_owned();
-        assert!(!folder.exists() && one.root().join("book/rows.ron").is_file());
+        let [first, second] =
+            [(); 2].map(|()| UnpackedBook::new_in(&std::env::temp_dir()).unwrap());
+        assert_ne!(first.root(), second.root());
+        let folder = UnpackedBook::new_in(first.root()).unwrap().root().to_owned();
+        assert!(!folder.exists() && first.root().join("book/rows.ron").is_file());
     }
 }

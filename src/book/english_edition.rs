@@ -1,38 +1,39 @@
-//! Makes the English edition from the played Turkish one, so that no scenario runs a second time.
+//! Builds the English edition from the results of the Turkish one, so that no scenario runs twice.
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use crate::texts::book_pages::{Check, LaneWord};
 use crate::texts::{Key as _, Lang};
 
-use super::animation_model::Scene;
-use super::chapter_ron_schema::{self, Stages};
-use super::run_cache::Played;
-use super::source_loader::{Shelf, names, page_name};
-use super::topic_coverage::carried;
-use super::translation_overlay::{self, Overlay, number_names, of_correction, sentences};
-use super::{Fault, interactive_widgets, search, static_cluster_picture};
+use super::animation_model::RecordedAnimation;
+use super::chapter_ron_schema::{self, ChapterSpec};
+use super::run_cache::ChapterResults;
+use super::source_loader::{BookSources, list_files, page_name};
+use super::topic_coverage::covered_topics;
+use super::translation_overlay::{
+    self, TranslationOverlay, correction_strings, number_names, translatable_strings,
+};
+use super::{BookError, interactive_widgets, search, static_cluster_picture};
 
-/// The list of pages. Once it exists, the edition is built and must be whole.
-const SUMMARY: &str = "book/src/en/SUMMARY.md";
-/// The folder of the overlays.
-const OVERLAYS: &str = "book/stages/en";
+/// The table of contents. If it exists, the edition is built and must be complete.
+const SUMMARY_PATH: &str = "book/src/en/SUMMARY.md";
+const OVERLAY_DIR: &str = "book/stages/en";
 
-/// Overlays by their file.
-type Overlays = BTreeMap<String, Overlay>;
+/// The overlays, keyed by file name.
+type Overlays = BTreeMap<String, TranslationOverlay>;
 
-impl Shelf {
-    /// Whether the English edition claims to be whole.
+impl BookSources {
+    /// Whether the English edition has a table of contents and must therefore be complete.
     #[must_use]
     pub fn has_english_edition(&self) -> bool {
-        self.root.join(SUMMARY).is_file()
+        self.root.join(SUMMARY_PATH).is_file()
     }
 
-    /// The English edition of this Turkish one, which has been played. Its faults are those of
-    /// reading it and of holding it against the Turkish; [`Shelf::check`] adds the others.
+    /// Derives the English edition from this Turkish one, whose scenarios must have been run. It contains the
+    /// errors from loading and from comparison with the Turkish; [`BookSources::check`] adds the others.
     #[must_use]
-    pub fn english(&self) -> Shelf {
-        let mut english = Shelf {
+    pub fn english(&self) -> BookSources {
+        let mut english = BookSources {
             root: self.root.clone(),
             lang: Lang::En,
             only: self.only.clone(),
@@ -40,96 +41,119 @@ impl Shelf {
             corrections: self.corrections.clone(),
             rows: self.rows.clone(),
             stages: self.stages.clone(),
-            played: Played { lang: Lang::En, ..self.played.clone() },
-            ..Shelf::default()
+            played: ChapterResults { lang: Lang::En, ..self.played.clone() },
+            ..BookSources::default()
         };
         english.read_pages("book/src/en");
         english.read_quizzes("book/quizzes/en");
         let mut overlays = Overlays::new();
-        for name in names(&self.root.join(OVERLAYS), "ron") {
-            let file = format!("{OVERLAYS}/{name}");
-            let Some(text) = english.text(&file) else { continue };
-            let overlay = english.value(&file, translation_overlay::parse(&file, &text));
+        for name in list_files(&self.root.join(OVERLAY_DIR), "ron") {
+            let file = format!("{OVERLAY_DIR}/{name}");
+            let Some(text) = english.read_file(&file) else { continue };
+            let overlay = english.collect_errors(&file, translation_overlay::parse(&file, &text));
             overlays.insert(file, overlay.unwrap_or_default());
         }
-        let mut known = english.translate_notes(&overlays);
+        let mut originals = english.translate_notes(&overlays);
         for (file, text) in &self.stage_texts {
-            known.extend(english.translate_stages(file, text, &overlays));
+            originals.extend(english.translate_chapter_spec(file, text, &overlays));
         }
         for (file, overlay) in overlays {
-            if !english.is_due(&file) {
+            if !english.needs_translation(&file) {
                 continue;
             }
-            let stale = overlay.entries.iter().filter(|(turkish, _)| !known.contains(*turkish));
+            let stale = overlay.entries.iter().filter(|(turkish, _)| !originals.contains(*turkish));
             english.faults.extend(stale.map(|(turkish, (line, _))| {
-                Fault::at(&file, (*line, Check::Stale.fill(Lang::En, &[("text", turkish)])))
+                BookError::at(&file, (*line, Check::Stale.fill(Lang::En, &[("text", turkish)])))
             }));
-            // The numbers of a correction are those of its source, as in the Turkish.
+            // The numbers in a correction come from its source, as in the Turkish edition.
             let lines = (1..).zip(overlay.english.lines());
-            let of_notes = english.lines_of_notes(&overlay, self);
-            let lines = lines.map(|(line, text)| if of_notes.contains(&line) { "" } else { text });
+            let note_lines = english.note_line_numbers(&overlay, self);
+            let lines =
+                lines.map(|(line, text)| if note_lines.contains(&line) { "" } else { text });
             english.stage_texts.push((file.clone(), lines.collect::<Vec<_>>().join("\n")));
         }
-        let twins = english.hold_against(self);
-        english.faults.extend(twins);
-        let mut faults = std::mem::take(&mut english.faults);
-        faults.retain(|fault| english.is_selected(&fault.file));
-        Shelf { faults, ..english }
+        let mismatches = english.compare_with_original(self);
+        english.faults.extend(mismatches);
+        let mut errors = std::mem::take(&mut english.faults);
+        errors.retain(|error| english.is_selected(&error.file));
+        BookSources { faults: errors, ..english }
     }
 
-    /// Whether a stage file must be translated: its chapter is, or the whole book.
-    fn is_due(&self, file: &str) -> bool {
+    /// A chapter's RON file must be translated if the chapter or the whole book is.
+    fn needs_translation(&self, file: &str) -> bool {
         let start = format!("{}-", page_name(file).trim_end_matches(".ron"));
-        self.has_english_edition() || self.pages().any(|it| page_name(it.0).starts_with(&start))
+        self.has_english_edition() || self.pages().any(|page| page_name(page.0).starts_with(&start))
     }
 
     /// The lines of an overlay that translate corrections and rows.
-    fn lines_of_notes(&self, overlay: &Overlay, turkish: &Shelf) -> BTreeSet<usize> {
+    fn note_line_numbers(
+        &self,
+        overlay: &TranslationOverlay,
+        turkish: &BookSources,
+    ) -> BTreeSet<usize> {
         let corrections =
-            turkish.corrections.iter().flat_map(|it| [&it.claim, &it.natural, &it.truth]);
-        let all = corrections.chain(turkish.rows.iter().map(|row| &row.says));
-        all.filter_map(|text| overlay.entries.get(text)).map(|(line, _)| *line).collect()
+            turkish.corrections.iter().flat_map(|note| [&note.claim, &note.natural, &note.truth]);
+        let texts = corrections.chain(turkish.rows.iter().map(|row| &row.says));
+        texts.filter_map(|text| overlay.entries.get(text)).map(|(line, _)| *line).collect()
     }
 
-    /// Translates corrections and rows from any overlay, and gives their Turkish.
+    /// Translates corrections and rows using all overlays, and returns the Turkish originals.
     fn translate_notes(&mut self, overlays: &Overlays) -> BTreeSet<String> {
-        let mut places = BTreeMap::new();
+        let mut locations = BTreeMap::new();
         for (file, text) in self.pages().filter(|(file, _)| self.is_selected(file)) {
-            for (line, id) in carried(text) {
-                places.entry(id).or_insert_with(|| (file.to_owned(), line));
+            for (line, id) in covered_topics(text) {
+                locations.entry(id).or_insert_with(|| (file.to_owned(), line));
             }
         }
-        let corrections = self.corrections.iter_mut().flat_map(|one| {
-            let id = one.id.clone();
-            of_correction(one).map(|text| (id.clone(), text))
+        let corrections = self.corrections.iter_mut().flat_map(|correction| {
+            let id = correction.id.clone();
+            correction_strings(correction).map(|text| (id.clone(), text))
         });
         let rows = self.rows.iter_mut().map(|row| (row.id.clone(), &mut row.says));
-        let mut known = BTreeSet::new();
+        let mut originals = BTreeSet::new();
         for (id, text) in corrections.chain(rows) {
-            known.insert(text.clone());
+            originals.insert(text.clone());
             // A chapter's own overlay comes first: two rows may quote the same words.
-            let own = places.get(&id).and_then(|(file, _)| page_name(file).split('-').next());
-            let own = own.and_then(|number| overlays.get(&format!("{OVERLAYS}/{number}.ron")));
-            match own.into_iter().chain(overlays.values()).find_map(|it| it.entries.get(&*text)) {
+            let chapter =
+                locations.get(&id).and_then(|(file, _)| page_name(file).split('-').next());
+            let preferred =
+                chapter.and_then(|number| overlays.get(&format!("{OVERLAY_DIR}/{number}.ron")));
+            match preferred
+                .into_iter()
+                .chain(overlays.values())
+                .find_map(|overlay| overlay.entries.get(&*text))
+            {
                 Some((_, english)) => text.clone_from(english),
-                None => self.faults.extend(places.get(&id).map(|(file, line)| {
+                None => self.faults.extend(locations.get(&id).map(|(file, line)| {
                     let text = format!("{id} {text:?}");
-                    Fault::at(file, (*line, Check::NoSentence.fill(Lang::En, &[("text", text)])))
+                    BookError::at(
+                        file,
+                        (*line, Check::NoSentence.fill(Lang::En, &[("text", text)])),
+                    )
                 })),
             }
         }
-        known
+        originals
     }
 
-    /// Translates one stage file and renders its figures again. Gives its Turkish, as it is written.
-    fn translate_stages(&mut self, file: &str, text: &str, overlays: &Overlays) -> Vec<String> {
-        let name = format!("{OVERLAYS}/{}", page_name(file));
-        let mut written = chapter_ron_schema::parse(file, text).value.unwrap_or_default();
-        let written: Vec<String> =
-            written.iter_mut().flat_map(sentences).map(|it| it.clone()).collect();
+    /// Translates a chapter's RON file and re-renders its figures. Returns the Turkish originals.
+    fn translate_chapter_spec(
+        &mut self,
+        file: &str,
+        text: &str,
+        overlays: &Overlays,
+    ) -> Vec<String> {
+        let name = format!("{OVERLAY_DIR}/{}", page_name(file));
+        let mut specs = chapter_ron_schema::parse(file, text).value.unwrap_or_default();
+        let originals: Vec<String> = specs
+            .iter_mut()
+            .flat_map(translatable_strings)
+            .map(|sentence| sentence.clone())
+            .collect();
         let (mut table, mut problems) = (BTreeMap::new(), BTreeSet::new());
-        for turkish in &written {
-            let Some((line, english)) = overlays.get(&name).and_then(|it| it.entries.get(turkish))
+        for turkish in &originals {
+            let Some((line, english)) =
+                overlays.get(&name).and_then(|overlay| overlay.entries.get(turkish))
             else {
                 let text = format!("{turkish:?}");
                 problems.insert((1, Check::NoSentence.fill(Lang::En, &[("text", text)])));
@@ -139,64 +163,80 @@ impl Shelf {
                 let names = Vec::from_iter(number_names(turkish)).join(", ");
                 problems.insert((*line, Check::OtherNumbers.fill(Lang::En, &[("names", names)])));
             }
-            table.insert(search::read(turkish, self), search::read(english, self));
+            table.insert(search::visible_text(turkish, self), search::visible_text(english, self));
         }
-        if self.is_due(file) {
-            self.faults.extend(problems.into_iter().map(|problem| Fault::at(&name, problem)));
+        if self.needs_translation(file) {
+            self.faults.extend(problems.into_iter().map(|problem| BookError::at(&name, problem)));
         }
-        for (_, stages) in self.stages.iter_mut().filter(|(own, _)| own == file) {
-            for text in sentences(stages) {
+        for (_, stages) in self.stages.iter_mut().filter(|(other, _)| other == file) {
+            for text in translatable_strings(stages) {
                 if let Some(english) = table.get(&*text) {
                     text.clone_from(english);
                 }
             }
-            render(stages, &table, &mut self.played);
+            render_figures(stages, &table, &mut self.played);
         }
-        written
+        originals
     }
 }
 
-/// Renders the figures of a translated stage file from what the runs recorded.
-fn render(file: &Stages, table: &BTreeMap<String, String>, played: &mut Played) {
-    let Played { stages, dials, drawings, figures, distributions, recorded, numbers, .. } = played;
-    for stage in &file.stages {
-        if let Some(scene) = recorded.scenes.get(&stage.id) {
-            let scene = translated(scene, table);
-            let html = interactive_widgets::stage_in(Lang::En, stage, &scene, numbers);
-            stages.insert(stage.id.clone(), html);
+/// Renders a translated chapter's figures from the recorded results.
+fn render_figures(
+    file: &ChapterSpec,
+    table: &BTreeMap<String, String>,
+    results: &mut ChapterResults,
+) {
+    let ChapterResults {
+        stages, dials, drawings, figures, distributions, recorded, numbers, ..
+    } = results;
+    for animation in &file.stages {
+        if let Some(recording) = recorded.animations.get(&animation.id) {
+            let recording = translate_lane_labels(recording, table);
+            let html =
+                interactive_widgets::render_animation_in(Lang::En, animation, &recording, numbers);
+            stages.insert(animation.id.clone(), html);
         }
     }
-    for dial in &file.dials {
-        if let Some(rows) = recorded.dials.get(&dial.id) {
-            dials.insert(dial.id.clone(), interactive_widgets::dial_in(Lang::En, dial, rows));
+    for slider in &file.dials {
+        if let Some(rows) = recorded.sliders.get(&slider.id) {
+            dials.insert(
+                slider.id.clone(),
+                interactive_widgets::render_slider_in(Lang::En, slider, rows),
+            );
         }
     }
-    for one in &file.distributions {
-        if let Some(values) = recorded.distributions.get(&one.id) {
-            let html = super::distribution_figures::framed(Lang::En, one, values);
-            distributions.insert(one.id.clone(), html);
+    for spec in &file.distributions {
+        if let Some(values) = recorded.distributions.get(&spec.id) {
+            let html = super::distribution_figures::render_figure(Lang::En, spec, values);
+            distributions.insert(spec.id.clone(), html);
         }
     }
     for figure in &file.figures {
         if let Some(stills) = recorded.stills.get(&figure.id) {
-            figures.insert(figure.id.clone(), super::figure_html::body(Lang::En, figure, stills));
+            figures.insert(
+                figure.id.clone(),
+                super::figure_html::render_body(Lang::En, figure, stills),
+            );
         }
     }
     for drawing in &file.drawings {
         if let Some(picture) = recorded.pictures.get(&drawing.id) {
-            let html = static_cluster_picture::framed(Lang::En, drawing, picture);
+            let html = static_cluster_picture::render_figure(Lang::En, drawing, picture);
             drawings.insert(drawing.id.clone(), html);
         }
     }
 }
 
-/// A lane says either a state of its author or words of [`LaneWord`].
-fn translated(scene: &Scene, table: &BTreeMap<String, String>) -> Scene {
-    let mut scene = scene.clone();
-    for say in scene.lanes.iter_mut().flatten().map(|stretch| &mut stretch.sight.say) {
+/// A lane's label is either defined by the author or composed of [`LaneWord`] values.
+fn translate_lane_labels(
+    recording: &RecordedAnimation,
+    table: &BTreeMap<String, String>,
+) -> RecordedAnimation {
+    let mut recording = recording.clone();
+    for label in recording.lanes.iter_mut().flatten().map(|segment| &mut segment.sight.say) {
         let replace = |text: String, word: &LaneWord| text.replace(word.pair().tr, word.pair().en);
-        let own = table.get(&*say).cloned();
-        *say = own.unwrap_or_else(|| LaneWord::ALL.iter().fold(say.clone(), replace));
+        let custom = table.get(&*label).cloned();
+        *label = custom.unwrap_or_else(|| LaneWord::ALL.iter().fold(label.clone(), replace));
     }
-    scene
+    recording
 }

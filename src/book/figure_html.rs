@@ -8,10 +8,10 @@ use crate::texts::figures::FigureControl as W;
 use crate::texts::{Key as _, Lang};
 
 use super::directive_expansion::escape;
-use super::figure_stills::{Figure, Still, Stills};
+use super::figure_stills::{LiveFigureSpec, Still, Stills};
 
-/// A figure with its caption, which is HTML; `body` is none where nothing was played.
-pub(super) fn framed(id: &str, caption: &str, body: Option<&String>) -> String {
+/// Renders a figure with its HTML caption. `body` is `None` if the scenarios were not run.
+pub(super) fn render_figure(id: &str, caption: &str, body: Option<&String>) -> String {
     let (id, caption) = (escape(id), caption.replace('\n', " "));
     let Some(body) = body else { return format!("<span id=\"sekil-{id}\"></span>") };
     format!(
@@ -21,15 +21,15 @@ pub(super) fn framed(id: &str, caption: &str, body: Option<&String>) -> String {
 }
 
 /// The stills of a figure and its controls, which are hidden until the script finds an engine.
-pub(super) fn body(lang: Lang, figure: &Figure, stills: &Stills) -> String {
+pub(super) fn render_body(lang: Lang, figure: &LiveFigureSpec, stills: &Stills) -> String {
     let stills = &stills[usize::from(lang == Lang::En)];
     let at = figure.still.0.as_millis();
-    let words =
+    let labels =
         [("play", W::Play), ("pause", W::Pause), ("loading", W::Loading), ("failed", W::Failed)];
-    let words: serde_json::Map<_, _> =
-        words.into_iter().map(|(key, own)| (key.to_owned(), json!(own.text(lang)))).collect();
+    let labels: serde_json::Map<_, _> =
+        labels.into_iter().map(|(key, label)| (key.to_owned(), json!(label.text(lang)))).collect();
     let state =
-        json!({ "spec": figure.spec(), "at": at, "actions": figure.actions(), "words": words });
+        json!({ "spec": figure.spec(), "at": at, "actions": figure.actions(), "words": labels });
     let mut out = String::new();
     if stills.len() > 1 {
         let pause = W::Pause.text(lang);
@@ -38,28 +38,33 @@ pub(super) fn body(lang: Lang, figure: &Figure, stills: &Stills) -> String {
     }
     let class = if stills.len() > 1 { "stills loop" } else { "stills" };
     let _ = write!(out, "<div class=\"{class}\" data-figure=\"{}\">", escape(&state.to_string()));
-    out.extend(stills.iter().map(|own| still(own, own.at == at)));
+    out.extend(stills.iter().map(|still| render_still(still, still.at == at)));
     out.push_str("</div>");
-    out.extend(stills.iter().find(|own| own.at == at).map(|own| controls(lang, figure, own)));
+    out.extend(
+        stills
+            .iter()
+            .find(|still| still.at == at)
+            .map(|still| render_controls(lang, figure, still)),
+    );
     out
 }
 
-/// Only the main still is read aloud and printed.
-fn still(Still { at, wide, narrow }: &Still, is_main: bool) -> String {
+/// Only the main still is exposed to screen readers and printed.
+fn render_still(Still { at, wide, narrow }: &Still, is_main: bool) -> String {
     let class = if is_main { "still main\"" } else { "still\" aria-hidden=\"true\"" };
-    let [says, more, clock, text] =
-        [&wide.says, &wide.more, &wide.clock, &wide.text].map(|it| escape(it));
+    let [headline, more, clock, text] =
+        [&wide.says, &wide.more, &wide.clock, &wide.text].map(|text| escape(text));
     format!(
         "<div class=\"{class} data-at=\"{at}\"><p class=\"head\"><span class=\"clock\">{clock}</span> \
-         <b>{says}</b> <span class=\"more\">{more}</span></p>\
+         <b>{headline}</b> <span class=\"more\">{more}</span></p>\
          <div class=\"picture\" role=\"img\" aria-label=\"{text}\">{}{}</div></div>",
         wide.svg, narrow.svg
     )
 }
 
-fn controls(lang: Lang, figure: &Figure, Still { at, wide, .. }: &Still) -> String {
+fn render_controls(lang: Lang, figure: &LiveFigureSpec, Still { at, wide, .. }: &Still) -> String {
     let [play, time, reset, undo, open, no_engine] =
-        [W::Play, W::Time, W::Reset, W::Undo, W::Open, W::NoEngine].map(|own| own.text(lang));
+        [W::Play, W::Time, W::Reset, W::Undo, W::Open, W::NoEngine].map(|label| label.text(lang));
     let spec = figure.spec();
     let mut out = format!(
         "<div class=\"controls\" hidden><div class=\"transport\"><button class=\"play\">{play}</button>\
@@ -69,10 +74,12 @@ fn controls(lang: Lang, figure: &Figure, Still { at, wide, .. }: &Still) -> Stri
     );
     for key in &figure.buttons {
         // The stills were drawn before the labels of the switches were translated.
-        let own = figure.switches.iter().find(|own| own.id == *key).map(|own| &own.say);
-        let offered = wide.breaks.iter().find(|own| own.key == *key);
-        let label = own.or(offered.map(|own| &own.label)).map_or("", String::as_str);
-        let class = if offered.is_some_and(|own| own.repairs) { " class=\"repair\"" } else { "" };
+        let custom =
+            figure.switches.iter().find(|switch| switch.id == *key).map(|switch| &switch.say);
+        let offered = wide.breaks.iter().find(|action| action.key == *key);
+        let label = custom.or(offered.map(|action| &action.label)).map_or("", String::as_str);
+        let class =
+            if offered.is_some_and(|action| action.repairs) { " class=\"repair\"" } else { "" };
         let _ = write!(out, "<button{class} data-b=\"{}\">{}</button>", escape(key), escape(label));
     }
     let _ = write!(

@@ -7,17 +7,18 @@ use crate::scenario::scalar_types::Duration;
 use crate::texts::figures::FigureError;
 use crate::texts::{Key as _, Lang};
 
-use super::Fault;
-use super::chapter_ron_schema::Stages;
+use super::BookError;
+use super::chapter_ron_schema::ChapterSpec;
 use super::figure_html;
-use super::run_cache::Played;
-use super::scenario_measurements::plan;
-use super::source_loader::{Disk, Shelf, scenario_file};
+use super::run_cache::ChapterResults;
+use super::scenario_measurements::load_plan;
+use super::source_loader::{BookSources, ProjectDirectory, scenario_file};
 
 /// A live figure.
 #[derive(Clone, Debug, PartialEq, Deserialize)]
-pub struct Figure {
-    /// Its name in `{{#sekil …}}`.
+#[serde(rename = "Figure")]
+pub struct LiveFigureSpec {
+    /// The id used in `{{#sekil …}}`.
     pub id: String,
     /// `map`, `architecture`, `runtime`, `store`, `raft`, `chart` or `request`.
     pub kind: String,
@@ -26,31 +27,31 @@ pub struct Figure {
     pub layer: String,
     /// The scenario.
     pub run: String,
-    /// Where the time slider begins.
+    /// The start of the time slider.
     pub from: Duration,
-    /// Where it ends.
+    /// The end of the time slider.
     pub until: Duration,
-    /// The moment of the still, from which it plays.
+    /// The time of the still image, where playback starts.
     pub still: Duration,
-    /// The virtual time that passes in one second of playing.
+    /// The simulated time per second of playback.
     pub pace: Duration,
-    /// Four moments that the page shows in turn before the engine loads.
+    /// Four times whose frames the page cycles through until the engine loads.
     #[serde(default)]
     pub frames: Vec<Duration>,
     /// The prefixes of the keys that a `store` shows.
     #[serde(default)]
     pub keys: Vec<String>,
-    /// Steps that are done at `from`, besides the scenario's.
+    /// Extra steps that are executed at `from`.
     #[serde(default)]
     pub given: Vec<String>,
-    /// The breaks that have a button, by key.
+    /// The keys of the faults that get a button.
     pub buttons: Vec<String>,
-    /// Breaks of the author's own.
+    /// Custom faults defined by the author.
     #[serde(default)]
     pub switches: Vec<Switch>,
 }
 
-/// One moment of a figure in one language.
+/// One frame of a figure in one language.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct Still {
     pub(super) at: u64,
@@ -58,11 +59,11 @@ pub(super) struct Still {
     pub(super) narrow: Frame,
 }
 
-/// The moments of a figure, in Turkish and in English.
+/// The frames of a figure, in Turkish and in English.
 pub(super) type Stills = [Vec<Still>; 2];
 
-impl Figure {
-    /// What its page carries.
+impl LiveFigureSpec {
+    /// The specification that is embedded in the page.
     #[must_use]
     pub fn spec(&self) -> Spec {
         Spec {
@@ -78,51 +79,52 @@ impl Figure {
         }
     }
 
-    /// The actions that it begins with.
+    /// The figure's initial actions.
     #[must_use]
     pub fn actions(&self) -> Vec<TimedStep> {
-        self.given.iter().map(|words| (self.from.0.as_millis(), words.clone())).collect()
+        self.given.iter().map(|step| (self.from.0.as_millis(), step.clone())).collect()
     }
 
-    fn stills(&self, disk: &Disk<'_>) -> Result<Stills, String> {
+    fn render_stills(&self, disk: &ProjectDirectory<'_>) -> Result<Stills, String> {
         let (lang, spec) = (Lang::Tr, self.spec());
         if !disk.0.join(scenario_file(&self.run)).is_file() {
             return Err(FigureError::NoScenario.fill(lang, &[("name", &self.run)]));
         }
         let moments = match self.frames.as_slice() {
             [] => std::slice::from_ref(&self.still),
-            all @ [_, _, _, _] if all.contains(&self.still) => all,
+            frames @ [_, _, _, _] if frames.contains(&self.still) => frames,
             _ => return Err(FigureError::Frames.text(lang).to_owned()),
         };
         let mut player =
-            Player::new(plan(&scenario_file(&self.run), (None, &[]), disk)?, &spec, lang)?;
+            Player::new(load_plan(&scenario_file(&self.run), (None, &[]), disk)?, &spec, lang)?;
         self.actions().iter().try_for_each(|action| player.act(action, lang))?;
         let mut stills = Stills::default();
-        for at in moments.iter().map(|own| own.0.as_millis()) {
-            for (lang, all) in [Lang::Tr, Lang::En].into_iter().zip(&mut stills) {
+        for at in moments.iter().map(|time| time.0.as_millis()) {
+            for (lang, frames) in [Lang::Tr, Lang::En].into_iter().zip(&mut stills) {
                 let mut draw = |narrow, before: Option<&Frame>| {
                     player.frame(
                         &spec,
                         at,
-                        View { lang, narrow, room: before.map_or(0, |it| it.room) },
+                        View { lang, narrow, room: before.map_or(0, |frame| frame.room) },
                     )
                 };
-                let wide = draw(false, all.last().map(|own| &own.wide))?;
-                let narrow = draw(true, all.last().map(|own| &own.narrow))?;
-                all.push(Still { at, wide, narrow });
+                let wide = draw(false, frames.last().map(|still| &still.wide))?;
+                let narrow = draw(true, frames.last().map(|still| &still.narrow))?;
+                frames.push(Still { at, wide, narrow });
             }
         }
         self.check_buttons(&stills[0])?;
         Ok(stills)
     }
 
-    /// Every button names something that the still offers, and every switch consists of steps.
+    /// Checks that every button refers to an available fault and that every switch has valid steps.
     fn check_buttons(&self, stills: &[Still]) -> Result<(), String> {
         let lang = Lang::Tr;
-        let still = stills.iter().find(|own| own.at == self.still.0.as_millis());
-        let keys = still.iter().flat_map(|own| &own.wide.breaks).map(|own| own.key.as_str());
+        let still = stills.iter().find(|still| still.at == self.still.0.as_millis());
+        let keys =
+            still.iter().flat_map(|still| &still.wide.breaks).map(|action| action.key.as_str());
         let keys: Vec<&str> = keys.collect();
-        if let Some(name) = self.buttons.iter().find(|own| !keys.contains(&own.as_str())) {
+        if let Some(name) = self.buttons.iter().find(|button| !keys.contains(&button.as_str())) {
             return Err(
                 FigureError::NoButton.fill(lang, &[("name", name), ("all", &keys.join(", "))])
             );
@@ -131,39 +133,45 @@ impl Figure {
             return Err(FigureError::NoBreak.text(lang).to_owned());
         }
         let mut steps =
-            self.switches.iter().flat_map(|own| own.steps.iter().chain(&own.undo_steps));
-        steps.try_for_each(|words| crate::scenario::action(words, lang).map(drop))
+            self.switches.iter().flat_map(|switch| switch.steps.iter().chain(&switch.undo_steps));
+        steps.try_for_each(|step| crate::scenario::action(step, lang).map(drop))
     }
 }
 
-impl Shelf {
-    /// Draws the stills; a figure that cannot be drawn is a fault at its entry.
+impl BookSources {
+    /// Renders the stills, and reports an error for each figure that cannot be drawn.
     pub(super) fn draw_figures(
         &self,
-        all: &[(String, Stages)],
-        played: &mut Played,
-        faults: &mut Vec<Fault>,
+        chapters: &[(String, ChapterSpec)],
+        results: &mut ChapterResults,
+        errors: &mut Vec<BookError>,
     ) {
-        let disk = Disk(&self.root);
-        let figures =
-            all.iter().flat_map(|(file, one)| one.figures.iter().map(move |it| (file, it)));
-        let figures: Vec<(&String, &Figure)> = figures.collect();
-        let drawn = self.runs.each(figures.clone(), |(_, one)| one.stills(&disk));
+        let disk = ProjectDirectory(&self.root);
+        let figures = chapters
+            .iter()
+            .flat_map(|(file, chapter)| chapter.figures.iter().map(move |figure| (file, figure)));
+        let figures: Vec<(&String, &LiveFigureSpec)> = figures.collect();
+        let drawn =
+            self.runs.parallel_map(figures.clone(), |(_, figure)| figure.render_stills(&disk));
         for ((file, figure), stills) in figures.into_iter().zip(drawn) {
             let id = &figure.id;
             match stills {
-                Ok(_) if played.figures.contains_key(id) => {
-                    faults.push(self.fault_at(
+                Ok(_) if results.figures.contains_key(id) => {
+                    errors.push(self.error_at_entry(
                         file,
                         id,
                         FigureError::Twice.fill(Lang::Tr, &[("name", id)]),
                     ));
                 }
                 Ok(stills) => {
-                    played.figures.insert(id.clone(), figure_html::body(Lang::Tr, figure, &stills));
-                    played.recorded.stills.insert(id.clone(), stills);
+                    results
+                        .figures
+                        .insert(id.clone(), figure_html::render_body(Lang::Tr, figure, &stills));
+                    results.recorded.stills.insert(id.clone(), stills);
                 }
-                Err(why) => faults.push(self.fault_at(file, id, format!("`{id}`: {why}"))),
+                Err(error) => {
+                    errors.push(self.error_at_entry(file, id, format!("`{id}`: {error}")))
+                }
             }
         }
     }

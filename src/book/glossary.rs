@@ -4,30 +4,30 @@ pub(super) use crate::course::glossary::Entry;
 use crate::course::glossary::Glossary;
 
 use super::directive_expansion::escape;
-use super::source_loader::Shelf;
+use super::source_loader::BookSources;
 
 /// The directive that [`with_english_terms`] inserts; authors do not write it.
 pub(super) const ENGLISH_TERM: &str = "english-term";
 
-fn glossary(shelf: &Shelf) -> Glossary<'_> {
-    let page = shelf.appendices.iter().find(|page| page.file.ends_with("sozluk.md"));
-    Glossary::of(page.map_or("", |page| &page.text), shelf.lang)
+fn glossary(book: &BookSources) -> Glossary<'_> {
+    let page = book.appendices.iter().find(|page| page.file.ends_with("sozluk.md"));
+    Glossary::of(page.map_or("", |page| &page.text), book.lang)
 }
 
-/// The row of a term in any of its forms.
-pub(super) fn find<'s>(word: &str, shelf: &'s Shelf) -> Option<Entry<'s>> {
-    glossary(shelf).find(word)
+/// Finds the glossary entry for any form of a term.
+pub(super) fn find<'s>(term: &str, book: &'s BookSources) -> Option<Entry<'s>> {
+    glossary(book).find(term)
 }
 
-/// A term as a link to its row, which shows the meaning.
-pub(super) fn link(word: &str, shelf: &Shelf) -> String {
-    let (place, means) = find(word, shelf).map_or_else(Default::default, |entry| {
+/// Renders a term as a link to its entry, with the meaning as a tooltip.
+pub(super) fn link(term: &str, book: &BookSources) -> String {
+    let (anchor, title) = find(term, book).map_or_else(Default::default, |entry| {
         (format!("#{}", entry.id()), format!(" title=\"{}\"", escape(entry.meaning)))
     });
-    format!("<a class=\"terim\" href=\"sozluk.html{place}\"{means}>{}</a>", escape(word))
+    format!("<a class=\"terim\" href=\"sozluk.html{anchor}\"{title}>{}</a>", escape(term))
 }
 
-/// A Turkish chapter with [`ENGLISH_TERM`] behind the first use of each term, after its suffix.
-pub(super) fn with_english_terms(text: &str, shelf: &Shelf) -> String {
-    glossary(shelf).with_english_terms(text, (&["{{#", ENGLISH_TERM, " "].concat(), "}}"))
+/// Inserts [`ENGLISH_TERM`] after the first use of each term, including its suffix, in a Turkish chapter.
+pub(super) fn with_english_terms(text: &str, book: &BookSources) -> String {
+    glossary(book).with_english_terms(text, (&["{{#", ENGLISH_TERM, " "].concat(), "}}"))
 }

@@ -7,247 +7,263 @@ use std::fmt::Write as _;
 use crate::texts::book_pages::Page;
 use crate::texts::{Key as _, Lang};
 
-use super::animation_model::{Scene, Sight, Stretch, time_of};
-use super::chapter_ron_schema::{Dial, Stage, Tone};
+use super::animation_model::{LaneSegment, LaneState, RecordedAnimation, sample_time};
+use super::chapter_ron_schema::{AnimationSpec, LaneTone, SliderSpec};
 use super::directive_expansion::escape;
-use super::turkish_numbers::{localised, spoken};
+use super::turkish_numbers::{format_rounded, localize_number};
 
-/// Letters that fit into a stretch as wide as the lane, on a phone.
-const LETTERS: usize = 42;
+#[doc(hidden)]
+pub use crate::aliases::interactive_widgets::*;
 
-/// The class of a tone, as the style sheet knows it.
-fn class(tone: Tone) -> &'static str {
+/// The number of characters that fit in a full-width segment on a phone.
+const LANE_WIDTH_CHARS: usize = 42;
+
+/// The CSS class of a tone.
+fn tone_class(tone: LaneTone) -> &'static str {
     match tone {
-        Tone::Good => "iyi",
-        Tone::Waiting => "bekler",
-        Tone::Bad => "kotu",
-        Tone::Off => "bos",
+        LaneTone::Good => "iyi",
+        LaneTone::Waiting => "bekler",
+        LaneTone::Bad => "kotu",
+        LaneTone::Off => "bos",
     }
 }
 
-/// The beginning of a figure, with more attributes. Its caption is its name for a screen reader; not
-/// every browser takes it for that unasked.
-pub(super) fn figure((kind, id): (&str, &str), more: &str, title: &str) -> String {
+/// Opens a figure with extra attributes. The caption is set as its accessible name, which not every browser
+/// does by default.
+pub(super) fn open_figure((kind, id): (&str, &str), attributes: &str, title: &str) -> String {
     let (id, title) = (escape(id), escape(title));
     format!(
-        "\n\n<figure class=\"{kind}\" id=\"{kind}-{id}\" aria-labelledby=\"ad-{kind}-{id}\"{more}>\n\
+        "\n\n<figure class=\"{kind}\" id=\"{kind}-{id}\" aria-labelledby=\"ad-{kind}-{id}\"{attributes}>\n\
          <figcaption id=\"ad-{kind}-{id}\">{title}</figcaption>\n"
     )
 }
 
-/// A text in which `{name}` stands for a number.
+/// Replaces each `{name}` in `text` with that number.
 #[must_use]
-pub fn filled(text: &str, numbers: &BTreeMap<String, u64>) -> String {
-    filled_in(Lang::Tr, text, numbers)
+pub fn fill_numbers(text: &str, numbers: &BTreeMap<String, u64>) -> String {
+    fill_numbers_in(Lang::Tr, text, numbers)
 }
 
-fn filled_in(lang: Lang, text: &str, numbers: &BTreeMap<String, u64>) -> String {
+fn fill_numbers_in(lang: Lang, text: &str, numbers: &BTreeMap<String, u64>) -> String {
     numbers.iter().fold(text.to_owned(), |text, (name, value)| {
-        text.replace(&format!("{{{name}}}"), &localised(lang, spoken(*value)))
+        text.replace(&format!("{{{name}}}"), &localize_number(lang, format_rounded(*value)))
     })
 }
 
-/// A stage with its lanes, its controls and its sentences.
+/// Renders an animation with its lanes, controls and captions.
 #[must_use]
-pub fn stage(stage: &Stage, scene: &Scene, numbers: &BTreeMap<String, u64>) -> String {
-    stage_in(Lang::Tr, stage, scene, numbers)
-}
-
-/// [`stage`] in a language.
-pub(super) fn stage_in(
-    lang: Lang,
-    stage: &Stage,
-    scene: &Scene,
+pub fn render_animation(
+    spec: &AnimationSpec,
+    recording: &RecordedAnimation,
     numbers: &BTreeMap<String, u64>,
 ) -> String {
-    let last = scene.looks.saturating_sub(1).max(1);
-    let still = scene_look(stage, scene);
-    let (from, step) = (stage.from.0.as_millis(), stage.step.0.as_millis());
-    let more = format!(
+    render_animation_in(Lang::Tr, spec, recording, numbers)
+}
+
+/// Like [`render_animation`], for the given language.
+pub(super) fn render_animation_in(
+    lang: Lang,
+    spec: &AnimationSpec,
+    recording: &RecordedAnimation,
+    numbers: &BTreeMap<String, u64>,
+) -> String {
+    let last = recording.looks.saturating_sub(1).max(1);
+    let still = still_sample(spec, recording);
+    let (from, step) = (spec.from.0.as_millis(), spec.step.0.as_millis());
+    let attributes = format!(
         " data-a=\"{from}\" data-adim=\"{step}\" data-son=\"{last}\" style=\"--p:{}%\"",
         percent(still, last)
     );
-    let mut out = figure(("sahne", &stage.id), &more, &stage.title);
-    for (lane, shown) in stage.lanes.iter().zip(&scene.lanes) {
-        let now = shown.iter().rfind(|one| one.from <= still);
+    let mut out = open_figure(("sahne", &spec.id), &attributes, &spec.title);
+    for (lane, segments) in spec.lanes.iter().zip(&recording.lanes) {
+        let current = segments.iter().rfind(|segment| segment.from <= still);
         // Writing to a String cannot fail.
         let _ = writeln!(
             out,
             "<div class=\"serit\"><b>{}</b> <span class=\"simdi\">{}</span><div class=\"yol\" role=\"img\" \
              aria-label=\"{}\">{}</div></div>",
             escape(&lane.name),
-            escape(now.map_or("", |one| &one.sight.say)),
-            escape(&in_words(lang, stage, shown)),
-            track(shown, scene.looks)
+            escape(current.map_or("", |segment| &segment.sight.say)),
+            escape(&lane_alt_text(lang, spec, segments)),
+            render_track(segments, recording.looks)
         );
     }
     out.push_str("<ol class=\"sozler\">");
-    let mut says: Vec<(usize, String)> = stage
+    let mut captions: Vec<(usize, String)> = spec
         .says
         .iter()
-        .zip(&scene.says)
-        .filter_map(|(say, since)| Some(((*since)?, filled_in(lang, &say.say, numbers))))
+        .zip(&recording.says)
+        .filter_map(|(caption, since)| {
+            Some(((*since)?, fill_numbers_in(lang, &caption.say, numbers)))
+        })
         .collect();
-    says.sort_by_key(|(since, _)| *since);
-    for (since, say) in says {
-        let at = clock(lang, stage, since);
-        let _ = write!(out, "<li data-i=\"{since}\"><b>{at}</b> {}</li>", escape(&say));
+    captions.sort_by_key(|(since, _)| *since);
+    for (since, caption) in captions {
+        let at = format_sample_time(lang, spec, since);
+        let _ = write!(out, "<li data-i=\"{since}\"><b>{at}</b> {}</li>", escape(&caption));
     }
     out.push_str("</ol>\n");
-    if !stage.outcome.is_empty() {
-        let outcome = escape(&filled_in(lang, &stage.outcome, numbers));
+    if !spec.outcome.is_empty() {
+        let outcome = escape(&fill_numbers_in(lang, &spec.outcome, numbers));
         let _ = writeln!(
             out,
             "<p class=\"sonuc\"><b>{}</b> <span>{outcome}</span></p>",
             Page::Outcome.text(lang)
         );
     }
-    let hint = Page::PlayIt.fill(lang, &[("args", escape(&stage.run))]);
+    let hint = Page::PlayIt.fill(lang, &[("args", escape(&spec.run))]);
     out + &format!("<p class=\"kaynak\">{hint}</p></figure>\n\n")
 }
 
-/// The look at which the stage stands without scripts.
-fn scene_look(stage: &Stage, scene: &Scene) -> usize {
-    let from = stage.still.0.as_nanos().saturating_sub(stage.from.0.as_nanos());
-    let look = from / stage.step.0.as_nanos().max(1);
-    usize::try_from(look).unwrap_or(0).min(scene.looks.saturating_sub(1))
+/// The sample that is shown when scripts are disabled.
+fn still_sample(spec: &AnimationSpec, recording: &RecordedAnimation) -> usize {
+    let from = spec.still.0.as_nanos().saturating_sub(spec.from.0.as_nanos());
+    let sample = from / spec.step.0.as_nanos().max(1);
+    usize::try_from(sample).unwrap_or(0).min(recording.looks.saturating_sub(1))
 }
 
-/// `12.5`, in a hundred.
-fn percent(part: usize, whole: usize) -> String {
-    let tenths = part * 1000 / whole.max(1);
+/// Formats a percentage with one decimal, such as `12.5`.
+fn percent(part: usize, total: usize) -> String {
+    let tenths = part * 1000 / total.max(1);
     format!("{}.{}", tenths / 10, tenths % 10)
 }
 
-/// One lane as stretches behind each other.
-fn track(shown: &[Stretch], looks: usize) -> String {
-    let most = shown.iter().filter_map(|one| one.sight.size).max().unwrap_or(0).max(1);
+/// Renders a lane as consecutive segments.
+fn render_track(segments: &[LaneSegment], samples: usize) -> String {
+    let max = segments.iter().filter_map(|segment| segment.sight.size).max().unwrap_or(0).max(1);
     let mut out = String::new();
-    for one in shown {
-        let Sight { say, tone, size } = &one.sight;
-        let room = one.looks * LETTERS / looks.max(1);
-        // Most stretches are steps of a curve, narrow and on their way: these need no class.
-        let tone = Some(class(*tone)).filter(|_| *tone != Tone::Waiting);
-        let wide = Some("genis").filter(|_| say.chars().count() < room);
+    for segment in segments {
+        let LaneState { say: label, tone, size } = &segment.sight;
+        let max_chars = segment.looks * LANE_WIDTH_CHARS / samples.max(1);
+        // Most segments are narrow steps of a curve with the `Waiting` tone, so that case needs no class.
+        let tone = Some(tone_class(*tone)).filter(|_| *tone != LaneTone::Waiting);
+        let wide = Some("genis").filter(|_| label.chars().count() < max_chars);
         let classes = tone.into_iter().chain(wide).collect::<Vec<_>>().join(" ");
         let classes = if classes.is_empty() { classes } else { format!(" class=\"{classes}\"") };
-        let high = size.map(|size| format!(";--y:{}%", size * 100 / most)).unwrap_or_default();
-        let width = percent(one.looks, looks);
-        let _ = write!(out, "<i{classes} style=\"width:{width}%{high}\">{}</i>", escape(say));
+        let height = size.map(|size| format!(";--y:{}%", size * 100 / max)).unwrap_or_default();
+        let width = percent(segment.looks, samples);
+        let _ = write!(out, "<i{classes} style=\"width:{width}%{height}\">{}</i>", escape(label));
     }
     out
 }
 
-/// The lane for who does not see it: the first of its changes, and how many follow.
-fn in_words(lang: Lang, stage: &Stage, shown: &[Stretch]) -> String {
-    const TOLD: usize = 8;
-    let told = shown.iter().take(TOLD);
-    let told: Vec<String> =
-        told.map(|one| format!("{} {}", clock(lang, stage, one.from), one.sight.say)).collect();
-    let more = shown.len().saturating_sub(TOLD);
+/// Describes a lane for screen readers: its first changes and the number of remaining ones.
+fn lane_alt_text(lang: Lang, spec: &AnimationSpec, segments: &[LaneSegment]) -> String {
+    const MAX_CHANGES: usize = 8;
+    let changes = segments.iter().take(MAX_CHANGES);
+    let changes: Vec<String> = changes
+        .map(|segment| {
+            format!("{} {}", format_sample_time(lang, spec, segment.from), segment.sight.say)
+        })
+        .collect();
+    let more = segments.len().saturating_sub(MAX_CHANGES);
     let rest = if more > 0 {
         Page::MoreChanges.fill(lang, &[("count", more.to_string())])
     } else {
         String::new()
     };
-    format!("{}{rest}", told.join("; "))
+    format!("{}{rest}", changes.join("; "))
 }
 
-/// `109 s`; with tenths where the looks are closer.
-fn clock(lang: Lang, stage: &Stage, look: usize) -> String {
-    let millis = time_of(stage, look).as_nanos() / 1_000_000;
-    let step = stage.step.0.as_millis();
+/// Formats a time such as `109 s`, with decimals if the sampling interval needs them.
+fn format_sample_time(lang: Lang, spec: &AnimationSpec, sample: usize) -> String {
+    let millis = sample_time(spec, sample).as_nanos() / 1_000_000;
+    let step = spec.step.0.as_millis();
     let decimals = [1000, 100, 10].iter().take_while(|unit| !step.is_multiple_of(**unit)).count();
-    format!("{} s", localised(lang, super::turkish_numbers::write(millis, decimals)))
+    format!("{} s", localize_number(lang, super::turkish_numbers::format_number(millis, decimals)))
 }
 
-/// What stands before the right answer of a bet.
-const MARK: &str = "[x] ";
+/// The prefix of the correct answer to a prediction.
+const CORRECT_MARK: &str = "[x] ";
 
-/// The places of the answers that are marked as right, from 0.
-pub(super) fn marked(body: &str) -> Vec<usize> {
+/// The indices of the answers that are marked as correct.
+pub(super) fn correct_answers(body: &str) -> Vec<usize> {
     let options = body.lines().filter_map(|line| line.trim().strip_prefix("* ")).enumerate();
-    options.filter(|(_, option)| option.starts_with(MARK)).map(|(place, _)| place).collect()
+    options.filter(|(_, option)| option.starts_with(CORRECT_MARK)).map(|(index, _)| index).collect()
 }
 
-/// The question of a bet, and its answers without their mark.
-pub(super) fn asked(body: &str) -> (String, Vec<String>) {
-    let (mut ask, mut options): (Vec<&str>, Vec<String>) = (Vec::new(), Vec::new());
+/// Returns the question and the answers, without the correct mark.
+pub(super) fn parse_prediction(body: &str) -> (String, Vec<String>) {
+    let (mut question, mut options): (Vec<&str>, Vec<String>) = (Vec::new(), Vec::new());
     for line in body.lines().map(str::trim).filter(|line| !line.is_empty()) {
         match (line.strip_prefix("* "), options.last_mut()) {
-            (Some(option), _) => options.push(option.trim_start_matches(MARK).to_owned()),
+            (Some(option), _) => options.push(option.trim_start_matches(CORRECT_MARK).to_owned()),
             (None, Some(option)) => *option = format!("{option} {line}"),
-            (None, None) => ask.push(line),
+            (None, None) => question.push(line),
         }
     }
-    (ask.join(" "), options)
+    (question.join(" "), options)
 }
 
-/// A bet: its question and its answers in front of a stage.
+/// Renders the prediction question that precedes an animation.
 #[must_use]
-pub fn bet(id: &str, body: &str) -> String {
-    let (id, (ask, options)) = (escape(id), asked(body));
-    let right = marked(body).first().map(|place| format!(" data-dogru=\"{place}\""));
+pub fn render_prediction(id: &str, body: &str) -> String {
+    let (id, (question, options)) = (escape(id), parse_prediction(body));
+    let correct = correct_answers(body).first().map(|index| format!(" data-dogru=\"{index}\""));
     let mut out = format!(
         "\n\n<form class=\"tahmin\" data-sahne=\"sahne-{id}\"{}><fieldset><legend>{}</legend>",
-        right.unwrap_or_default(),
-        inline(&ask)
+        correct.unwrap_or_default(),
+        render_inline(&question)
     );
     for option in options {
         let _ = write!(
             out,
             "<label><input type=\"radio\" name=\"t-{id}\"> <span>{}</span></label>",
-            inline(&option)
+            render_inline(&option)
         );
     }
     out + "</fieldset></form>\n\n"
 }
 
-/// `**strong**` and `` `code` `` of a line of Markdown.
+/// Converts `**strong**` and `` `code` `` in a line of Markdown to HTML.
 #[must_use]
-pub fn inline(text: &str) -> String {
+pub fn render_inline(text: &str) -> String {
     let mut out = escape(text);
-    for (sign, tag) in [("**", "strong"), ("`", "code")] {
+    for (marker, tag) in [("**", "strong"), ("`", "code")] {
         let mut open = true;
-        while let Some(at) = out.find(sign) {
+        while let Some(at) = out.find(marker) {
             let slash = if open { "" } else { "/" };
-            out.replace_range(at..at + sign.len(), &format!("<{slash}{tag}>"));
+            out.replace_range(at..at + marker.len(), &format!("<{slash}{tag}>"));
             open = !open;
         }
     }
     out
 }
 
-/// A table of values and what each does; a script puts a slider before it.
+/// Renders a table of setting values and their results. A script adds the slider.
 #[must_use]
-pub fn dial(dial: &Dial, rows: &[Vec<Option<u64>>]) -> String {
-    dial_in(Lang::Tr, dial, rows)
+pub fn render_slider(slider: &SliderSpec, rows: &[Vec<Option<u64>>]) -> String {
+    render_slider_in(Lang::Tr, slider, rows)
 }
 
-/// [`dial`] in a language.
-pub(super) fn dial_in(lang: Lang, dial: &Dial, rows: &[Vec<Option<u64>>]) -> String {
+/// Like [`render_slider`], for the given language.
+pub(super) fn render_slider_in(
+    lang: Lang,
+    slider: &SliderSpec,
+    rows: &[Vec<Option<u64>>],
+) -> String {
     let mut out = format!(
         "{}<table><thead><tr><th scope=\"col\"><code>{}</code></th>",
-        figure(("ayar", &dial.id), "", &dial.title),
-        escape(&dial.setting)
+        open_figure(("ayar", &slider.id), "", &slider.title),
+        escape(&slider.setting)
     );
-    for number in &dial.shows {
+    for number in &slider.shows {
         let _ = write!(out, "<th scope=\"col\">{}</th>", escape(&number.name));
     }
     out.push_str("</tr></thead><tbody>\n");
-    let most = |column: usize| {
+    let max = |column: usize| {
         rows.iter().filter_map(|row| row.get(column).copied().flatten()).max().unwrap_or(1).max(1)
     };
-    for (value, row) in dial.values.iter().zip(rows) {
-        let now = if *value == dial.start { " class=\"secili\"" } else { "" };
-        let _ = write!(out, "<tr{now}><th scope=\"row\">{}</th>", escape(value));
-        for (column, found) in row.iter().enumerate() {
-            let share = found.unwrap_or(0) * 100 / most(column);
-            let said = found.map_or_else(
+    for (value, row) in slider.values.iter().zip(rows) {
+        let selected = if *value == slider.start { " class=\"secili\"" } else { "" };
+        let _ = write!(out, "<tr{selected}><th scope=\"row\">{}</th>", escape(value));
+        for (column, cell) in row.iter().enumerate() {
+            let share = cell.unwrap_or(0) * 100 / max(column);
+            let text = cell.map_or_else(
                 || Page::Never.text(lang).to_owned(),
-                |it| localised(lang, spoken(it)),
+                |number| localize_number(lang, format_rounded(number)),
             );
-            let _ = write!(out, "<td style=\"--y:{share}%\">{said}</td>");
+            let _ = write!(out, "<td style=\"--y:{share}%\">{text}</td>");
         }
         out.push_str("</tr>\n");
     }
@@ -259,16 +275,19 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_bet_has_its_question_and_one_button_for_each_answer() {
-        let made = bet("x", "**Tahmin edin.** Ne zaman?\n\n* Hemen: `a`\n  ve sonra.\n* Hiç.\n");
-        assert_eq!(made.matches("type=\"radio\"").count(), 2, "{made}");
-        assert!(made.contains("<strong>Tahmin edin.</strong> Ne zaman?"), "{made}");
-        assert!(made.contains("Hemen: <code>a</code> ve sonra."), "{made}");
+    fn prediction_has_its_question_and_one_button_per_answer() {
+        let html = render_prediction(
+            "x",
+            "**Tahmin edin.** Ne zaman?\n\n* Hemen: `a`\n  ve sonra.\n* Hiç.\n",
+        );
+        assert_eq!(html.matches("type=\"radio\"").count(), 2, "{html}");
+        assert!(html.contains("<strong>Tahmin edin.</strong> Ne zaman?"), "{html}");
+        assert!(html.contains("Hemen: <code>a</code> ve sonra."), "{html}");
     }
 
     #[test]
-    fn numbers_are_put_into_sentences() {
+    fn number_placeholders_are_filled() {
         let numbers = [("fark".to_owned(), 48_700)].into_iter().collect();
-        assert_eq!(filled("{fark} saniye", &numbers), "49 saniye");
+        assert_eq!(fill_numbers("{fark} saniye", &numbers), "49 saniye");
     }
 }

@@ -1,6 +1,6 @@
-//! Runs the `kubectl` blocks of the pages and records what they print.
+//! Runs the `run_kubectl` blocks of the pages and records what they print.
 //!
-//! All blocks of a scenario share one run; each works on a copy of it at its own moment.
+//! All blocks of a scenario share one run. Each block works on a copy taken at its own time.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -11,22 +11,24 @@ use crate::scenario::plan::Plan;
 use crate::texts::book_listings::Listing;
 use crate::texts::{Key as _, Lang};
 
-use super::Fault;
-use super::listings::{Action, Block, Command, Listings, Manifest, Problem};
-use super::scenario_measurements::{moment, plan};
-use super::source_loader::{Disk, Shelf, page_name, scenario_file};
+use super::BookError;
+use super::listings::{
+    BlockAction, BlockCommand, KubectlBlock, Listings, ManifestListing, PageProblem,
+};
+use super::scenario_measurements::{load_plan, to_sim_time};
+use super::source_loader::{BookSources, ProjectDirectory, page_name, scenario_file};
 
 /// How much virtual time one command may wait.
-const LIMIT: Span = Span::mins(15);
-/// The virtual time between two looks at a waiting command.
-const STRIDE: Span = Span::millis(50);
+const COMMAND_TIMEOUT: Span = Span::mins(15);
+/// The simulated time between two polls of a waiting command.
+const POLL_INTERVAL: Span = Span::millis(50);
 /// How far past the end of its scenario a block may run.
 const OVERTIME: Span = Span::mins(24 * 60);
 
-/// What a block printed.
+/// The recorded output of a `run_kubectl` block.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[non_exhaustive]
-pub struct Transcript {
+pub struct KubectlTranscript {
     /// The line of the page on which the block begins.
     pub line: usize,
     /// Each command with its output.
@@ -34,104 +36,113 @@ pub struct Transcript {
 }
 
 /// Transcripts by the name of the page and the key of the block.
-pub type Transcripts = BTreeMap<(String, String), Transcript>;
+pub type Transcripts = BTreeMap<(String, String), KubectlTranscript>;
 
-/// A block and where it stands.
-struct Job<'s> {
+/// A block with its page and that page's manifests.
+struct BlockJob<'s> {
     file: &'s str,
     key: &'s str,
-    block: &'s Block,
-    manifests: &'s [Manifest<'s>],
+    block: &'s KubectlBlock,
+    manifests: &'s [ManifestListing<'s>],
 }
 
-impl Shelf {
+impl BookSources {
     /// Runs the blocks of these pages.
-    pub(super) fn transcribe(
+    pub(super) fn record_transcripts(
         &self,
         pages: &[(&str, Listings<'_>)],
-        faults: &mut Vec<Fault>,
+        errors: &mut Vec<BookError>,
     ) -> Transcripts {
-        let mut by_scenario: BTreeMap<&str, Vec<Job<'_>>> = BTreeMap::new();
+        let mut by_scenario: BTreeMap<&str, Vec<BlockJob<'_>>> = BTreeMap::new();
         for (file, listings) in pages {
             for (key, block) in &listings.blocks {
-                let job = Job { file, key, block, manifests: &listings.manifests };
+                let job = BlockJob { file, key, block, manifests: &listings.manifests };
                 by_scenario.entry(&block.scenario).or_default().push(job);
             }
         }
-        let done = self.runs.each(by_scenario.into_iter().collect(), |(scenario, jobs)| {
-            let mut shared = plan(&scenario_file(scenario), (None, &[]), &Disk(&self.root))
-                .and_then(|plan| Ok((plan.until, timeline(plan, true)?)));
-            let play = |job| {
-                let played = match &mut shared {
-                    Ok((end, timeline)) => play(&job, timeline, *end, self.lang),
-                    Err(why) => (Transcript::default(), Some((job.block.line, why.clone()))),
+        let results =
+            self.runs.parallel_map(by_scenario.into_iter().collect(), |(scenario, jobs)| {
+                let mut shared =
+                    load_plan(&scenario_file(scenario), (None, &[]), &ProjectDirectory(&self.root))
+                        .and_then(|plan| Ok((plan.until, extended_timeline(plan, true)?)));
+                let run_job = |job| {
+                    let result = match &mut shared {
+                        Ok((end, timeline)) => run_block(&job, timeline, *end, self.lang),
+                        Err(error) => {
+                            (KubectlTranscript::default(), Some((job.block.line, error.clone())))
+                        }
+                    };
+                    (job, result)
                 };
-                (job, played)
-            };
-            jobs.into_iter().map(play).collect::<Vec<_>>()
-        });
+                jobs.into_iter().map(run_job).collect::<Vec<_>>()
+            });
         let mut transcripts = Transcripts::new();
-        for (job, (transcript, problem)) in done.into_iter().flatten() {
-            faults.extend(problem.map(|problem| Fault::at(job.file, problem)));
+        for (job, (transcript, problem)) in results.into_iter().flatten() {
+            errors.extend(problem.map(|problem| BookError::at(job.file, problem)));
             transcripts.insert((page_name(job.file).to_owned(), job.key.to_owned()), transcript);
         }
         transcripts
     }
 }
 
-/// A timeline that goes on after the end of its plan.
-pub(super) fn timeline(mut plan: Plan, observe: bool) -> Result<Timeline, String> {
+/// Creates a timeline that continues past the end of its plan.
+pub(super) fn extended_timeline(mut plan: Plan, observe: bool) -> Result<Timeline, String> {
     plan.until += OVERTIME;
-    Timeline::new(Arc::new(plan), Options { seed: None, observe }).map_err(|why| why.to_string())
+    Timeline::new(Arc::new(plan), Options { seed: None, observe })
+        .map_err(|error| error.to_string())
 }
 
 /// Runs a block up to its first problem.
-fn play(
-    job: &Job<'_>,
+fn run_block(
+    job: &BlockJob<'_>,
     shared: &mut Timeline,
     end: SimTime,
     lang: Lang,
-) -> (Transcript, Option<Problem>) {
-    let Block { scenario, at, commands, line } = job.block;
-    let mut transcript = Transcript { line: *line, commands: Vec::new() };
-    let Some(time) = find_moment(shared, at, end) else {
-        let all = shared.run().plan().bookmarks.iter().map(|one| one.name.value.as_str());
-        let all = all.collect::<Vec<_>>().join(", ");
-        let args = [("scenario", scenario), ("at", at), ("all", &all)];
+) -> (KubectlTranscript, Option<PageProblem>) {
+    let KubectlBlock { scenario, at, commands, line } = job.block;
+    let mut transcript = KubectlTranscript { line: *line, commands: Vec::new() };
+    let Some(time) = resolve_time(shared, at, end) else {
+        let names =
+            shared.run().plan().bookmarks.iter().map(|bookmark| bookmark.name.value.as_str());
+        let names = names.collect::<Vec<_>>().join(", ");
+        let args = [("scenario", scenario), ("at", at), ("all", &names)];
         return (transcript, Some((*line, Listing::NoMoment.fill(lang, &args))));
     };
     shared.seek(time);
-    let mut own = shared.clone();
+    let mut fork = shared.clone();
     let file = |name: &str| {
         let name = name.trim_start_matches("./");
-        job.manifests.iter().find(|one| one.name == name).map(|one| one.yaml.to_owned())
+        job.manifests
+            .iter()
+            .find(|manifest| manifest.name == name)
+            .map(|manifest| manifest.yaml.to_owned())
     };
     for command in commands {
         let (exit, output) = match &command.action {
-            Action::Kubectl(words) => kubectl(words, &mut own, &file),
-            Action::Sleep(span) => {
-                own.seek(own.run().now() + *span);
+            BlockAction::Kubectl(args) => run_kubectl(args, &mut fork, &file),
+            BlockAction::Sleep(span) => {
+                fork.seek(fork.run().now() + *span);
                 (Some(0), String::new())
             }
         };
-        let wrong = judge(command, exit, &output, lang);
+        let problem = check_command_result(command, exit, &output, lang);
         transcript.commands.push((command.text.clone(), output));
-        if let Some(what) = wrong {
-            return (transcript, Some((command.line, what)));
+        if let Some(message) = problem {
+            return (transcript, Some((command.line, message)));
         }
     }
     (transcript, None)
 }
 
-/// When a bookmark is reached, or the time that `at` spells; never after `end`.
-fn find_moment(timeline: &mut Timeline, at: &str, end: SimTime) -> Option<SimTime> {
+/// Resolves a bookmark name or a time literal. Returns `None` if it is after `end`.
+fn resolve_time(timeline: &mut Timeline, at: &str, end: SimTime) -> Option<SimTime> {
     let bookmarks = &timeline.run().plan().bookmarks;
-    let Some(number) = bookmarks.iter().position(|one| one.name.value == at) else {
-        return at.parse().ok().map(moment).filter(|time| *time <= end);
+    let Some(number) = bookmarks.iter().position(|bookmark| bookmark.name.value == at) else {
+        return at.parse().ok().map(to_sim_time).filter(|time| *time <= end);
     };
     loop {
-        let known = timeline.known();
-        let (found, now) = (known.bookmarks().get(&number).copied(), known.now());
+        let furthest = timeline.known();
+        let (found, now) = (furthest.bookmarks().get(&number).copied(), furthest.now());
         if found.is_some() || now >= end {
             return found;
         }
@@ -139,17 +150,18 @@ fn find_moment(timeline: &mut Timeline, at: &str, end: SimTime) -> Option<SimTim
     }
 }
 
-/// Runs one command. Gives its exit code, none if it still waits after [`LIMIT`], and all that it printed.
-pub(super) fn kubectl(
-    words: &[String],
+/// Runs one command. Returns its exit code (`None` if it is still waiting after [`COMMAND_TIMEOUT`]) and its
+/// output.
+pub(super) fn run_kubectl(
+    args: &[String],
     timeline: &mut Timeline,
     file: &dyn Fn(&str) -> Option<String>,
 ) -> (Option<i32>, String) {
-    let mut session = match KubectlSession::new(words) {
+    let mut session = match KubectlSession::new(args) {
         Ok(session) => session,
-        Err(why) => return (Some(1), why),
+        Err(error) => return (Some(1), error),
     };
-    let deadline = timeline.end().min(timeline.run().now() + LIMIT);
+    let deadline = timeline.end().min(timeline.run().now() + COMMAND_TIMEOUT);
     let mut output = String::new();
     loop {
         let progress = session.poll(timeline);
@@ -166,26 +178,31 @@ pub(super) fn kubectl(
                 session.provide(Err("a page has no editor; use kubectl patch".to_owned()));
             }
             KubectlProgress::Waits if now >= deadline => return (None, output),
-            KubectlProgress::Waits => timeline.seek(deadline.min(now + STRIDE)),
+            KubectlProgress::Waits => timeline.seek(deadline.min(now + POLL_INTERVAL)),
         }
     }
 }
 
-/// What is wrong with the outcome of a command.
-fn judge(command: &Command, exit: Option<i32>, output: &str, lang: Lang) -> Option<String> {
-    let lacks = command.shows.iter().find(|text| !output.contains(text.as_str()));
-    let (output, limit) = (indented(output), LIMIT.to_string());
-    let (text, more) = match (exit.map(|code| code != 0), command.must_fail) {
+/// Returns an error message if the exit code or output is not as expected.
+fn check_command_result(
+    command: &BlockCommand,
+    exit: Option<i32>,
+    output: &str,
+    lang: Lang,
+) -> Option<String> {
+    let missing = command.expected_output.iter().find(|text| !output.contains(text.as_str()));
+    let (output, limit) = (indented(output), COMMAND_TIMEOUT.to_string());
+    let (text, extra) = match (exit.map(|code| code != 0), command.must_fail) {
         (None, _) => (Listing::NeverEnds, Some(("limit", &limit))),
         (Some(true), false) => (Listing::Failed, None),
         (Some(false), true) => (Listing::DidNotFail, None),
-        (Some(_), _) => (Listing::NotShown, Some(("text", lacks?))),
+        (Some(_), _) => (Listing::NotShown, Some(("text", missing?))),
     };
-    let args = [("command", &command.text), ("output", &output)].into_iter().chain(more);
+    let args = [("command", &command.text), ("output", &output)].into_iter().chain(extra);
     Some(text.fill(lang, &args.collect::<Vec<_>>()))
 }
 
-/// Output as it stands below a fault.
+/// Indents output for use in an error message.
 pub(super) fn indented(output: &str) -> String {
     output.lines().map(|line| format!("    {line}")).collect::<Vec<_>>().join("\n")
 }

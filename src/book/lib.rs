@@ -1,12 +1,11 @@
 //! The book generator: turns chapters with directives into pages whose claims are verified by runs.
 //!
-//! A chapter is Markdown with directives. `{{#iddia node-failure: EXPECTATION}}…{{/iddia}}` is a
-//! sentence that stands only as long as the expectation holds in that scenario: the build plays
-//! the scenario and fails, with the place of the sentence, when it does not. `{{#sayi fark}}49{{/sayi}}`
-//! is a number that follows its run; when the run has moved far away, the build fails. It fails, too,
-//! on a quantity that was typed and does not say why.
+//! A chapter is Markdown with directives. `{{#iddia node-failure: EXPECTATION}}…{{/iddia}}` marks a claim:
+//! the build runs the scenario and fails at that sentence if the expectation does not hold. `{{#sayi
+//! fark}}49{{/sayi}}` is a number that is updated from its run; the build fails if the value drifts too far.
+//! It also fails on a hard-coded quantity without a stated reason.
 //!
-//! | file | what lives there |
+//! | file | contents |
 //! |---|---|
 //! | `directive_parser` | parsing of directives and their locations |
 //! | `topic_coverage` `chapter_structure_check` | coverage of the course's topics; the required structure of a chapter |
@@ -32,7 +31,7 @@
 //! | `build` `serve` | the mdBook build; a localhost server (feature `book`) |
 //! | `browser_links` `web_engine` `site_inventory` | links into the dashboard page; the engine folder; the list of a site's files |
 //!
-//! Proving needs no mdBook: `tests/course/book.rs` and `prova book check` do it in any build.
+//! Verification does not need mdBook: `tests/course/book.rs` and `prova book check` work in any build.
 //!
 //! Layer: 7
 //! Imports: api, cluster, course, dashboard, figures, kernel, lab, observe, raft, scenario, narration, texts, wire
@@ -103,24 +102,24 @@ pub mod worksheet;
 #[doc(hidden)]
 pub use crate::aliases::book::*;
 
-/// Something wrong in the book, with its place.
+/// An error in the book's sources, with its location.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Fault {
-    /// The file, seen from the folder of the project.
+pub struct BookError {
+    /// The file path, relative to the project root.
     pub file: String,
-    /// The line, from 1.
+    /// The 1-based line number.
     pub line: usize,
-    /// What is wrong.
+    /// The error message.
     pub what: String,
 }
 
-impl Fault {
-    fn at(file: &str, (line, what): (usize, String)) -> Fault {
-        Fault { file: file.to_owned(), line, what }
+impl BookError {
+    fn at(file: &str, (line, message): (usize, String)) -> BookError {
+        BookError { file: file.to_owned(), line, what: message }
     }
 }
 
-impl std::fmt::Display for Fault {
+impl std::fmt::Display for BookError {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         write!(f, "{}:{}: {}", self.file, self.line, self.what)
     }

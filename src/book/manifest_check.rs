@@ -1,5 +1,5 @@
-//! Checks the manifests of the pages: the API server accepts each by itself, and it agrees with the
-//! scenario that it names.
+//! Checks that the API server accepts each manifest of the book on its own, and that the manifest matches its
+//! scenario.
 
 use std::collections::BTreeSet;
 
@@ -15,105 +15,119 @@ use crate::scenario::yaml;
 use crate::texts::book_listings::Listing;
 use crate::texts::{Key as _, Lang};
 
-use super::Fault;
-use super::kubectl_transcripts::{indented, kubectl, timeline};
-use super::listings::{Listings, Manifest, Problem};
-use super::scenario_measurements::plan;
-use super::source_loader::{Disk, Shelf, scenario_file};
+use super::BookError;
+use super::kubectl_transcripts::{extended_timeline, indented, run_kubectl};
+use super::listings::{Listings, ManifestListing, PageProblem};
+use super::scenario_measurements::load_plan;
+use super::source_loader::{BookSources, ProjectDirectory, scenario_file};
 
 /// A cluster without objects, so that no field of a manifest is completed by an existing object.
-const EMPTY: &str = r#"(title: "empty", until: "1m", cluster: (nodes: [(name: "n", count: 1)]))"#;
-/// When it has booted.
-const BOOTED: SimTime = SimTime::from_secs(6);
-/// Kinds without which the API server refuses other objects.
+const EMPTY_SCENARIO: &str =
+    r#"(title: "empty", until: "1m", cluster: (nodes: [(name: "n", count: 1)]))"#;
+/// The time by which the empty cluster has booted.
+const BOOT_TIME: SimTime = SimTime::from_secs(6);
+/// Kinds that must exist before the API server accepts objects that refer to them.
 const PREREQUISITES: [&str; 3] = ["CustomResourceDefinition", "PriorityClass", "RuntimeClass"];
 
-impl Shelf {
-    /// What is wrong with the manifests of these pages.
-    pub(super) fn check_manifests(&self, pages: &[(&str, Listings<'_>)]) -> Vec<Fault> {
+impl BookSources {
+    pub(super) fn check_manifests(&self, pages: &[(&str, Listings<'_>)]) -> Vec<BookError> {
         let jobs = pages.iter().flat_map(|(file, listings)| {
-            listings.manifests.iter().map(move |one| (*file, one, &listings.manifests))
+            listings.manifests.iter().map(move |manifest| (*file, manifest, &listings.manifests))
         });
         let jobs: Vec<_> = jobs.collect();
         if jobs.is_empty() {
             return Vec::new();
         }
-        let empty = plan("empty.ron", (None, &[]), &Texts::new().with("empty.ron", EMPTY));
-        let mut empty = empty.and_then(|plan| timeline(plan, false));
-        empty.iter_mut().for_each(|empty| empty.seek(BOOTED));
+        let empty =
+            load_plan("empty.ron", (None, &[]), &Texts::new().with("empty.ron", EMPTY_SCENARIO));
+        let mut empty = empty.and_then(|plan| extended_timeline(plan, false));
+        empty.iter_mut().for_each(|empty| empty.seek(BOOT_TIME));
         let jobs = jobs.into_iter().map(|job| (job, empty.clone())).collect();
-        let found = self.runs.each(jobs, |((file, manifest, page), empty)| {
-            let cluster = empty.map_err(|why| (manifest.line, why));
+        let errors = self.runs.parallel_map(jobs, |((file, manifest, page), empty)| {
+            let cluster = empty.map_err(|error| (manifest.line, error));
             let checked = cluster.and_then(|cluster| self.check_manifest(manifest, page, cluster));
-            checked.err().map(|problem| Fault::at(file, problem))
+            checked.err().map(|problem| BookError::at(file, problem))
         });
-        found.into_iter().flatten().collect()
+        errors.into_iter().flatten().collect()
     }
 
     fn check_manifest(
         &self,
-        manifest: &Manifest<'_>,
-        page: &[Manifest<'_>],
+        manifest: &ManifestListing<'_>,
+        page: &[ManifestListing<'_>],
         mut cluster: Timeline,
-    ) -> Result<(), Problem> {
+    ) -> Result<(), PageProblem> {
         let mut applied = Vec::new();
         if let Some(scenario) = &manifest.scenario {
-            let plan = plan(&scenario_file(scenario), (None, &[]), &Disk(&self.root));
-            let plan = plan.map_err(|why| (manifest.line, why))?;
+            let plan =
+                load_plan(&scenario_file(scenario), (None, &[]), &ProjectDirectory(&self.root));
+            let plan = plan.map_err(|error| (manifest.line, error))?;
             let later = plan.steps.iter().flat_map(|step| &step.objects);
             applied.extend(plan.objects.iter().chain(later).map(Object::to_json));
         }
-        let shown = documents(manifest.yaml);
-        let own: Vec<Json> = shown.iter().map(Node::json).collect();
-        let others = page.iter().flat_map(|one| documents(one.yaml)).map(|node| node.json());
-        for object in prerequisites(&own, others.chain(applied.iter().cloned())) {
-            // If it fails, the manifest that needs it is refused and says why.
-            send("create", "prerequisite.json", &object.to_string(), &mut cluster);
+        let listed = parse_documents(manifest.yaml);
+        let objects: Vec<Json> = listed.iter().map(Node::json).collect();
+        let others =
+            page.iter().flat_map(|manifest| parse_documents(manifest.yaml)).map(|node| node.json());
+        for object in prerequisites(&objects, others.chain(applied.iter().cloned())) {
+            // A failure here is reported when the dependent manifest is rejected.
+            submit_manifest("create", "prerequisite.json", &object.to_string(), &mut cluster);
             cluster.seek(cluster.run().now() + Span::secs(1));
         }
-        let has_names = own.iter().all(|object| object["metadata"]["generateName"].is_null());
+        let has_names = objects.iter().all(|object| object["metadata"]["generateName"].is_null());
         let verb = if has_names { "apply" } else { "create" };
-        let (exit, output) = send(verb, &manifest.name, manifest.yaml, &mut cluster);
+        let (exit, output) = submit_manifest(verb, &manifest.name, manifest.yaml, &mut cluster);
         if exit != Some(0) {
             let args = [("name", &manifest.name), ("output", &indented(&output))];
             return Err((manifest.line, Listing::Refused.fill(self.lang, &args)));
         }
         let Some(scenario) = &manifest.scenario else { return Ok(()) };
-        shown.iter().try_for_each(|node| {
-            agrees(node, &applied, scenario, self.lang).map_err(|(offset, what)| {
-                let before = manifest.yaml.get(..offset).unwrap_or_default();
-                (manifest.line + before.matches('\n').count(), what)
-            })
+        listed.iter().try_for_each(|node| {
+            check_matches_scenario(node, &applied, scenario, self.lang).map_err(
+                |(offset, message)| {
+                    let before = manifest.yaml.get(..offset).unwrap_or_default();
+                    (manifest.line + before.matches('\n').count(), message)
+                },
+            )
         })
     }
 }
 
-fn send(verb: &str, name: &str, text: &str, cluster: &mut Timeline) -> (Option<i32>, String) {
-    let words = [verb, "--validate=strict", "-f", name].map(str::to_owned);
-    kubectl(&words, cluster, &|_| Some(text.to_owned()))
+fn submit_manifest(
+    verb: &str,
+    name: &str,
+    text: &str,
+    cluster: &mut Timeline,
+) -> (Option<i32>, String) {
+    let args = [verb, "--validate=strict", "-f", name].map(str::to_owned);
+    run_kubectl(&args, cluster, &|_| Some(text.to_owned()))
 }
 
 /// The documents of a YAML text; kubectl reports its syntax errors.
-pub(super) fn documents(text: &str) -> Vec<Node> {
+pub(super) fn parse_documents(text: &str) -> Vec<Node> {
     let mut files = Files::new();
     let id = files.add("manifest.yaml", format!("{text}\n"));
     let Some(file) = files.get(id) else { return Vec::new() };
-    let all = yaml::read(file, (id, file.whole()), &mut Diagnostics::default());
-    all.into_iter().map(|one| one.root).filter(|root| root.value != Value::Null).collect()
+    let documents = yaml::read(file, (id, file.whole()), &mut Diagnostics::default());
+    documents
+        .into_iter()
+        .map(|document| document.root)
+        .filter(|root| root.value != Value::Null)
+        .collect()
 }
 
 /// Kind, namespace and name.
 fn identity(object: &Json) -> [&str; 3] {
     let meta = &object["metadata"];
-    let namespace = meta["namespace"].as_str().filter(|it| !it.is_empty()).unwrap_or("default");
+    let namespace = meta["namespace"].as_str().filter(|name| !name.is_empty()).unwrap_or("default");
     [object["kind"].as_str().unwrap_or(""), namespace, meta["name"].as_str().unwrap_or("")]
 }
 
-/// What must exist before `own` can be created. Namespaces are bare: a manifest may be shown in order to
-/// be refused by the policy of its namespace.
-fn prerequisites(own: &[Json], around: impl Iterator<Item = Json>) -> Vec<Json> {
+/// The objects that must exist before `objects` can be created. Namespaces get no labels, because a page may
+/// show a manifest that its namespace's policy rejects.
+fn prerequisites(objects: &[Json], context: impl Iterator<Item = Json>) -> Vec<Json> {
     let mut needed = Vec::new();
-    for object in own {
+    for object in objects {
         let [kind, namespace, _] = identity(object);
         if namespace != "default" {
             needed.push(
@@ -126,72 +140,78 @@ fn prerequisites(own: &[Json], around: impl Iterator<Item = Json>) -> Vec<Json> 
                 .push(json!({"apiVersion": "v1", "kind": "ServiceAccount", "metadata": metadata}));
         }
     }
-    needed.extend(around.filter(|object| PREREQUISITES.contains(&identity(object)[0])));
-    // The manifest's own namespace is created first all the same, so that it gets its default account.
-    let own = own.iter().map(identity).filter(|[kind, ..]| *kind != "Namespace");
-    let mut seen: BTreeSet<[String; 3]> = own.map(|it| it.map(str::to_owned)).collect();
-    needed.retain(|object| seen.insert(identity(object).map(str::to_owned)));
+    needed.extend(context.filter(|object| PREREQUISITES.contains(&identity(object)[0])));
+    // The manifest's own namespace is still created first, so that it gets its default service account.
+    let objects = objects.iter().map(identity).filter(|[kind, ..]| *kind != "Namespace");
+    let mut existing: BTreeSet<[String; 3]> = objects.map(|id| id.map(str::to_owned)).collect();
+    needed.retain(|object| existing.insert(identity(object).map(str::to_owned)));
     needed
 }
 
-/// Whether the scenario applies, at some time, an object with all the shown fields.
+/// Checks that the scenario applies, at some point, an object with all the listed fields.
 ///
-/// Errors: the offset in the YAML, and what differs.
-fn agrees(shown: &Node, applied: &[Json], scenario: &str, lang: Lang) -> Result<(), Problem> {
-    let json = shown.json();
+/// Errors: the offset in the YAML and a description of the mismatch.
+fn check_matches_scenario(
+    listed: &Node,
+    applied: &[Json],
+    scenario: &str,
+    lang: Lang,
+) -> Result<(), PageProblem> {
+    let json = listed.json();
     let same = applied.iter().filter(|object| identity(object) == identity(&json));
-    let differences: Option<Vec<Difference>> = same.map(|it| difference(shown, it, "")).collect();
+    let differences: Option<Vec<FieldMismatch>> =
+        same.map(|object| first_mismatch(listed, object, "")).collect();
     let Some(differences) = differences else { return Ok(()) };
-    let named = |object: &Json| identity(object).join("/");
-    let Some(first) = differences.into_iter().max_by_key(|one| one.offset) else {
-        let all = applied.iter().map(named).collect::<Vec<_>>().join(", ");
-        let args = [("scenario", scenario), ("object", &named(&json)), ("all", &all)];
-        return Err((shown.span.start, Listing::NotApplied.fill(lang, &args)));
+    let name_of = |object: &Json| identity(object).join("/");
+    let Some(first) = differences.into_iter().max_by_key(|diff| diff.offset) else {
+        let names = applied.iter().map(name_of).collect::<Vec<_>>().join(", ");
+        let args = [("scenario", scenario), ("object", &name_of(&json)), ("all", &names)];
+        return Err((listed.span.start, Listing::NotApplied.fill(lang, &args)));
     };
     let args = [
         ("path", first.path.trim_start_matches('.')),
-        ("shown", &first.shown),
+        ("shown", &first.listed),
         ("applied", &first.applied),
         ("scenario", scenario),
     ];
     Err((first.offset, Listing::Differs.fill(lang, &args)))
 }
 
-/// A shown field that the scenario does not have so.
-struct Difference {
+/// A field whose value in the listing differs from the scenario.
+struct FieldMismatch {
     offset: usize,
     path: String,
-    shown: String,
+    listed: String,
     applied: String,
 }
 
-/// The first difference. Fields and objects of a list may be left out; a list of scalars is one value.
-/// The YAML reader bounds the depth.
-fn difference(shown: &Node, applied: &Json, path: &str) -> Option<Difference> {
-    let json = shown.json();
-    let here = || Difference {
-        offset: shown.span.start,
+/// Finds the first mismatch. The listing may omit fields and objects in lists; a list of scalars is compared
+/// as one value. The YAML parser limits the depth.
+fn first_mismatch(listed: &Node, applied: &Json, path: &str) -> Option<FieldMismatch> {
+    let json = listed.json();
+    let mismatch = || FieldMismatch {
+        offset: listed.span.start,
         path: path.to_owned(),
-        shown: json.to_string(),
+        listed: json.to_string(),
         applied: applied.to_string(),
     };
-    if !shown.entries().is_empty() {
-        return shown.entries().iter().find_map(|entry| {
+    if !listed.entries().is_empty() {
+        return listed.entries().iter().find_map(|entry| {
             let path = format!("{path}.{}", entry.key);
-            // The identity has compared it, with its default.
+            // `identity` has already compared the namespace, including its default.
             let is_compared = path == ".metadata.namespace";
-            difference(&entry.value, &applied[&entry.key], &path).filter(|_| !is_compared)
+            first_mismatch(&entry.value, &applied[&entry.key], &path).filter(|_| !is_compared)
         });
     }
-    if shown.items().iter().any(|item| !item.entries().is_empty()) {
+    if listed.items().iter().any(|item| !item.entries().is_empty()) {
         let mut rest = applied.as_array().map_or(&[][..], Vec::as_slice);
-        for (index, item) in shown.items().iter().enumerate() {
-            let differs = |other| difference(item, other, &format!("{path}[{index}]"));
+        for (index, item) in listed.items().iter().enumerate() {
+            let differs = |other| first_mismatch(item, other, &format!("{path}[{index}]"));
             match rest.iter().position(|other| differs(other).is_none()) {
-                Some(place) => rest = &rest[place + 1..],
+                Some(position) => rest = &rest[position + 1..],
                 None => {
-                    let nearest = rest.iter().filter_map(differs).max_by_key(|one| one.offset);
-                    return nearest.or_else(|| Some(here()));
+                    let nearest = rest.iter().filter_map(differs).max_by_key(|diff| diff.offset);
+                    return nearest.or_else(|| Some(mismatch()));
                 }
             }
         }
@@ -200,5 +220,5 @@ fn difference(shown: &Node, applied: &Json, path: &str) -> Option<Difference> {
     // A quantity is a string in an object, even where the YAML has a number.
     let is_same =
         json == *applied || json.is_number() && applied.as_str() == Some(&json.to_string());
-    (!is_same).then(here)
+    (!is_same).then(mismatch)
 }

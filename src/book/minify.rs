@@ -1,74 +1,77 @@
 //! Minifies HTML pages, for phones on slow classroom networks.
 
-/// Elements around which a line break means nothing.
-const BLOCKS: &[&str] = &[
+#[doc(hidden)]
+pub use crate::aliases::minify::*;
+
+/// Elements around which line breaks are insignificant.
+const BLOCK_ELEMENTS: &[&str] = &[
     "aside", "div", "figure", "h1", "h2", "h3", "li", "ol", "p", "section", "table", "tbody",
     "thead", "tr", "ul",
 ];
 
-/// Tags that HTML lets the next beginning, or the end of the parent, stand for.
-const IMPLIED: [&str; 9] =
+/// End tags that HTML allows to be omitted.
+const OPTIONAL_END_TAGS: [&str; 9] =
     ["</li>", "</td>", "</th>", "</tr>", "</thead>", "</tbody>", "</head>", "</body>", "</html>"];
 
-/// How the frame loads what moves stages and dials.
-const PLAYER: &str = "<script defer src=\"theme/sahne.js\"></script>\n";
+/// The tag that loads the script for animations and sliders.
+const ANIMATION_SCRIPT: &str = "<script defer src=\"theme/sahne.js\"></script>\n";
 
-/// How it loads the copy buttons of manifests.
-const COPIER: &str = "<script defer src=\"theme/kopyala.js\"></script>\n";
+/// The tag that loads the script for the copy buttons.
+const COPY_SCRIPT: &str = "<script defer src=\"theme/kopyala.js\"></script>\n";
 
-/// How it loads what draws and plays live figures.
-const FIGURES: [&str; 2] = [
+/// The tags that load the styles and script for live figures.
+const FIGURE_ASSETS: [&str; 2] = [
     "<link rel=\"stylesheet\" href=\"theme/figures.css\">\n",
     "<script defer src=\"theme/figures.js\"></script>\n",
 ];
 
-/// What mdBook puts into a heading: a link to itself. The list of chapters has these links.
+/// The self-link that mdBook adds to each heading. The table of contents makes it redundant.
 const SELF_LINK: &str = "<a class=\"header\" href=";
 
-/// How the headings begin to which nothing leads: the title, and those of exercises.
-const UNLINKED: [&str; 3] = ["<h1 id=\"", "<h3 id=\"exercise-", "<h3 id=\"alıştırma-"];
+/// The prefixes of headings that nothing links to: the title and exercise headings.
+const UNLINKED_HEADINGS: [&str; 3] = ["<h1 id=\"", "<h3 id=\"exercise-", "<h3 id=\"alıştırma-"];
 
-/// The same page in fewer bytes.
+/// Minifies an HTML page.
 #[must_use]
-pub fn lean(page: &str) -> String {
-    let mut page =
-        UNLINKED.iter().fold(without_self_links(page), |page, it| without_ids(&page, it));
+pub fn minify_html(page: &str) -> String {
+    let mut page = UNLINKED_HEADINGS
+        .iter()
+        .fold(without_self_links(page), |page, heading| without_ids(&page, heading));
     if !page.contains("<figure class=\"sahne\"") && !page.contains("<figure class=\"ayar\"") {
-        page = page.replace(PLAYER, "");
+        page = page.replace(ANIMATION_SCRIPT, "");
     }
     if !page.contains("<div class=\"dosya\"") {
-        page = page.replace(COPIER, "");
+        page = page.replace(COPY_SCRIPT, "");
     }
     if !page.contains("<figure class=\"sekil\"") {
-        page = FIGURES.iter().fold(page, |page, line| page.replace(line, ""));
+        page = FIGURE_ASSETS.iter().fold(page, |page, line| page.replace(line, ""));
     }
     let mut out = String::with_capacity(page.len());
     // In code a `<` is escaped, so its line breaks stay.
-    for (place, part) in page.split('<').enumerate() {
+    for (index, part) in page.split('<').enumerate() {
         let name = part.trim_start_matches('/').split([' ', '>']).next().unwrap_or_default();
-        if BLOCKS.contains(&name) {
-            // A block ends a paragraph by itself.
+        if BLOCK_ELEMENTS.contains(&name) {
+            // A block element implicitly closes a paragraph.
             out.truncate(out.trim_end_matches('\n').trim_end_matches("</p>").len());
         }
-        match part.split_once('>').filter(|_| place > 0) {
-            Some((tag, text)) => out.extend(["<", &unquoted(tag), ">", text]),
-            None => out.extend([if place == 0 { "" } else { "<" }, part]),
+        match part.split_once('>').filter(|_| index > 0) {
+            Some((tag, text)) => out.extend(["<", &strip_optional_quotes(tag), ">", text]),
+            None => out.extend([if index == 0 { "" } else { "<" }, part]),
         }
     }
-    IMPLIED.iter().fold(out, |page, tag| page.replace(tag, "")).replace("strong>", "b>")
+    OPTIONAL_END_TAGS.iter().fold(out, |page, tag| page.replace(tag, "")).replace("strong>", "b>")
 }
 
-/// A tag without the quotes that HTML does not ask for.
-fn unquoted(tag: &str) -> String {
+fn strip_optional_quotes(tag: &str) -> String {
     let (mut out, mut rest) = (String::new(), tag);
     while let Some((before, tail)) = rest.split_once('"')
-        && let Some((value, behind)) = tail.split_once('"')
+        && let Some((value, after)) = tail.split_once('"')
     {
-        let is_plain = !value.contains(|it: char| it.is_whitespace() || "'=`".contains(it));
+        let is_plain = !value.contains(|ch: char| ch.is_whitespace() || "'=`".contains(ch));
         let quote =
-            if is_plain && !value.is_empty() && !behind.starts_with('/') { "" } else { "\"" };
+            if is_plain && !value.is_empty() && !after.starts_with('/') { "" } else { "\"" };
         out.extend([before, quote, value, quote]);
-        rest = behind;
+        rest = after;
     }
     out + rest
 }
@@ -83,13 +86,13 @@ fn without_self_links(page: &str) -> String {
     out
 }
 
-/// Without the ids of the headings that begin so.
+/// Removes the ids of the headings that start with `heading`.
 fn without_ids(page: &str, heading: &str) -> String {
     let mut parts = page.split(heading);
     let mut out = parts.next().unwrap_or_default().to_owned();
     let name = heading.split(' ').next().unwrap_or_default();
     for part in parts {
-        out.extend([name, part.split_once('"').map_or(part, |(_, behind)| behind)]);
+        out.extend([name, part.split_once('"').map_or(part, |(_, after)| after)]);
     }
     out
 }
@@ -99,16 +102,16 @@ mod tests {
     use super::*;
 
     #[test]
-    fn markup_goes_and_words_and_code_stay() {
+    fn minifying_preserves_text_and_code() {
         let page = format!(
-            "{PLAYER}<h2 id=\"a\"><a class=\"header\" href=\"#a\">A</a></h2>\n\n<p><b>bir</b>\n<b>iki</b></p>\n\
+            "{ANIMATION_SCRIPT}<h2 id=\"a\"><a class=\"header\" href=\"#a\">A</a></h2>\n\n<p><b>bir</b>\n<b>iki</b></p>\n\
              <p>üç</p>\n<ul>\n<li>dört</li>\n</ul><pre><code>a\n\n&lt;p&gt;\n</code></pre>"
         );
-        let wanted = "<h2 id=a>A</h2><p><b>bir</b>\n<b>iki</b><p>üç<ul><li>dört</ul>\
+        let expected = "<h2 id=a>A</h2><p><b>bir</b>\n<b>iki</b><p>üç<ul><li>dört</ul>\
                       <pre><code>a\n\n&lt;p&gt;\n</code></pre>";
-        assert_eq!(lean(&page), wanted);
-        assert!(lean(&format!("{page}<figure class=\"sahne\">")).contains("sahne.js"));
+        assert_eq!(minify_html(&page), expected);
+        assert!(minify_html(&format!("{page}<figure class=\"sahne\">")).contains("sahne.js"));
         let link = "<a href=\"a.html\" title=\"iki söz\" id=\"\">\"x\"</a>";
-        assert_eq!(lean(link), link.replace("\"a.html\"", "a.html"));
+        assert_eq!(minify_html(link), link.replace("\"a.html\"", "a.html"));
     }
 }

@@ -7,65 +7,72 @@ use crate::texts::book_pages::Page;
 use crate::texts::{Key as _, Lang};
 
 use super::directive_expansion::escape;
-use super::interactive_widgets::inline;
-use super::scenario_measurements::WHOLE;
-use super::turkish_numbers::{localised, write};
+use super::interactive_widgets::render_inline;
+use super::scenario_measurements::SCALE;
+use super::turkish_numbers::{format_number, localize_number};
 
-/// The question with its answers; it needs no script.
+#[doc(hidden)]
+pub use crate::aliases::quiz_html::*;
+
+/// Renders a question with its answers. The HTML works without scripts.
 #[must_use]
-pub fn question(quiz: &Quiz) -> String {
-    question_in(Lang::Tr, quiz)
+pub fn render_question(quiz: &Quiz) -> String {
+    render_question_in(Lang::Tr, quiz)
 }
 
-/// [`question`] in a language.
-pub(super) fn question_in(lang: Lang, quiz: &Quiz) -> String {
-    let inside = match &quiz.kind {
-        QuizKind::Choice(choice) => choices(lang, quiz, &choice.options),
+/// Like [`render_question`], for the given language.
+pub(super) fn render_question_in(lang: Lang, quiz: &Quiz) -> String {
+    let body = match &quiz.kind {
+        QuizKind::Choice(choice) => render_choices(lang, quiz, &choice.options),
         QuizKind::Order(right) => {
-            let mut mixed = right.clone();
-            mixed.sort();
-            let list = |of: &[String]| -> String {
-                of.iter().map(|one| format!("<li>{}</li>", inline(one))).collect()
+            let mut sorted = right.clone();
+            sorted.sort();
+            let list = |items: &[String]| -> String {
+                items.iter().map(|option| format!("<li>{}</li>", render_inline(option))).collect()
             };
             format!(
                 "<ul>{}</ul>{}",
-                list(&mixed),
-                hidden(lang, quiz, &format!("<ol>{}</ol>", list(right)))
+                list(&sorted),
+                render_collapsed_answer(lang, quiz, &format!("<ol>{}</ol>", list(right)))
             )
         }
         QuizKind::Number(number) => {
-            let said = |value: f64| localised(lang, turkish(&value.to_string()));
-            let (is, tolerance) = (said(number.is), said(number.tolerance));
-            let answer = format!("<p>{is} {} (± {tolerance})</p>", escape(&number.unit));
-            hidden(lang, quiz, &answer)
+            let format =
+                |value: f64| localize_number(lang, format_turkish_number(&value.to_string()));
+            let (value, tolerance) = (format(number.is), format(number.tolerance));
+            let answer = format!("<p>{value} {} (± {tolerance})</p>", escape(&number.unit));
+            render_collapsed_answer(lang, quiz, &answer)
         }
-        QuizKind::Short(accepted) => {
-            hidden(lang, quiz, &format!("<p>{}</p>", escape(&accepted.join(" / "))))
-        }
+        QuizKind::Short(accepted) => render_collapsed_answer(
+            lang,
+            quiz,
+            &format!("<p>{}</p>", escape(&accepted.join(" / "))),
+        ),
     };
     format!(
-        "\n\n<section class=\"sinama\" aria-label=\"{} {}\"><p><strong>{}</strong></p>{inside}</section>\n\n",
+        "\n\n<section class=\"sinama\" aria-label=\"{} {}\"><p><strong>{}</strong></p>{body}</section>\n\n",
         Page::Question.text(lang),
         escape(&quiz.id),
-        inline(&quiz.ask)
+        render_inline(&quiz.ask)
     )
 }
 
-/// `4480` and `0.5` as Turkish prose writes them.
-fn turkish(number: &str) -> String {
-    let (whole, rest) = number.split_once('.').unwrap_or((number, ""));
-    let whole =
-        whole.parse().map_or_else(|_| whole.to_owned(), |whole: u64| write(whole * WHOLE, 0));
-    if rest.is_empty() { whole } else { format!("{whole},{rest}") }
+/// Formats `4480` as `4.480` and `0.5` as `0,5`.
+fn format_turkish_number(number: &str) -> String {
+    let (integer, rest) = number.split_once('.').unwrap_or((number, ""));
+    let integer = integer
+        .parse()
+        .map_or_else(|_| integer.to_owned(), |integer: u64| format_number(integer * SCALE, 0));
+    if rest.is_empty() { integer } else { format!("{integer},{rest}") }
 }
 
-/// One button for each answer, with its note behind it; several may be right.
-fn choices(lang: Lang, quiz: &Quiz, options: &[Opt]) -> String {
-    let several = options.iter().filter(|one| one.right).count() > 1;
+/// Renders one input per answer, followed by its explanation. Several answers may be correct.
+fn render_choices(lang: Lang, quiz: &Quiz, options: &[Opt]) -> String {
+    let several = options.iter().filter(|option| option.right).count() > 1;
     let kind = if several { "checkbox" } else { "radio" };
     let mut out = String::new();
-    for one in options {
-        let (verdict, because) = match (one.right, one.note.as_str()) {
+    for option in options {
+        let (verdict, explanation) = match (option.right, option.note.as_str()) {
             (true, "") => (Page::Correct.text(lang), quiz.why.as_str()),
             (true, note) => (Page::Correct.text(lang), note),
             (false, note) => (Page::Incorrect.text(lang), note),
@@ -75,18 +82,17 @@ fn choices(lang: Lang, quiz: &Quiz, options: &[Opt]) -> String {
             out,
             "<label><input type=\"{kind}\" name=\"s-{}\"><span>{}<small>{verdict} {}</small></span></label>",
             escape(&quiz.id),
-            inline(&one.text),
-            inline(because)
+            render_inline(&option.text),
+            render_inline(explanation)
         );
     }
     out
 }
 
-/// An answer that opens when it is asked for.
-fn hidden(lang: Lang, quiz: &Quiz, answer: &str) -> String {
-    let why = inline(&quiz.why);
+fn render_collapsed_answer(lang: Lang, quiz: &Quiz, answer: &str) -> String {
+    let explanation = render_inline(&quiz.why);
     format!(
-        "<details><summary>{}</summary>{answer}<p>{why}</p></details>",
+        "<details><summary>{}</summary>{answer}<p>{explanation}</p></details>",
         Page::ShowAnswer.text(lang)
     )
 }
@@ -97,7 +103,7 @@ mod tests {
     use crate::course::quiz::Choice;
 
     #[test]
-    fn every_answer_carries_its_own_note() {
+    fn each_answer_shows_its_explanation() {
         let option = |text: &str, right, note: &str| Opt {
             text: text.to_owned(),
             right,
@@ -110,13 +116,13 @@ mod tests {
             kind: QuizKind::Choice(Choice { options }),
             why: "Üç büyüktür.".to_owned(),
         };
-        let made = question(&quiz);
-        assert_eq!(made.matches("type=\"radio\"").count(), 2, "{made}");
-        assert!(made.contains("<code>evet</code>"), "{made}");
+        let html = render_question(&quiz);
+        assert_eq!(html.matches("type=\"radio\"").count(), 2, "{html}");
+        assert!(html.contains("<code>evet</code>"), "{html}");
         assert!(
-            made.contains("✔ Doğru. Üç büyüktür.") && made.contains("✖ Hayır. Bakın."),
-            "{made}"
+            html.contains("✔ Doğru. Üç büyüktür.") && html.contains("✖ Hayır. Bakın."),
+            "{html}"
         );
-        assert_eq!([turkish("4480"), turkish("0.5")], ["4.480", "0,5"]);
+        assert_eq!([format_turkish_number("4480"), format_turkish_number("0.5")], ["4.480", "0,5"]);
     }
 }

@@ -5,28 +5,31 @@ use std::collections::BTreeMap;
 
 use crate::texts::Lang;
 
-use super::Fault;
-use super::animation_model::{Scene, act};
-use super::chapter_ron_schema::{Dial, Number, Stage, Stages};
+use super::BookError;
+use super::animation_model::{RecordedAnimation, record_animation};
+use super::chapter_ron_schema::{AnimationSpec, ChapterSpec, MeasuredNumber, SliderSpec};
 use super::interactive_widgets;
 use super::kubectl_transcripts::Transcripts;
 use super::listings::Listings;
 use super::scenario_input_values;
-use super::scenario_measurements::{measure, plan};
-use super::source_loader::{Disk, Shelf, scenario_file};
-use super::static_cluster_picture::{Drawing, Picture, framed, picture};
-use super::turkish_numbers::renewed_in;
+use super::scenario_measurements::{load_plan, measure};
+use super::source_loader::{BookSources, ProjectDirectory, scenario_file};
+use super::static_cluster_picture::{DrawingSpec, RecordedDrawing, record_drawing, render_figure};
+use super::turkish_numbers::update_phrase_in;
 
-/// What came of it, by the names that the chapters use.
+#[doc(hidden)]
+pub use crate::aliases::run_cache::*;
+
+/// The results of all runs, keyed by the names that the chapters use.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Played {
-    /// Numbers \[thousandths\].
+pub struct ChapterResults {
+    /// The measured numbers, in thousandths.
     pub numbers: BTreeMap<String, u64>,
-    /// Numbers that the runs were given \[thousandths\].
+    /// The input values, in thousandths.
     pub inputs: BTreeMap<String, u64>,
-    /// Stages as HTML.
+    /// Animations as HTML.
     pub stages: BTreeMap<String, String>,
-    /// Dials as HTML.
+    /// Sliders as HTML.
     pub dials: BTreeMap<String, String>,
     /// Drawings as HTML.
     pub drawings: BTreeMap<String, String>,
@@ -34,95 +37,101 @@ pub struct Played {
     pub figures: BTreeMap<String, String>,
     /// Distributions as HTML.
     pub distributions: BTreeMap<String, String>,
-    /// Where a scenario's bookmark is to be seen: stage and look.
+    /// The animation and sample that show each scenario bookmark.
     pub moments: BTreeMap<(String, String), (String, usize)>,
-    /// What the kubectl blocks printed.
+    /// The output of the `kubectl` blocks.
     pub transcripts: Transcripts,
     /// The language of the HTML and of the phrases.
     pub lang: Lang,
-    /// What the figures were rendered from.
-    pub recorded: Recorded,
+    /// The data that the figures were rendered from.
+    pub recorded: RecordedResults,
 }
 
-/// What the runs gave for the figures, so that another edition needs no run.
+/// The raw data of the figures, so that another edition can be rendered without new runs.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Recorded {
-    pub(super) scenes: BTreeMap<String, Scene>,
-    pub(super) dials: BTreeMap<String, Vec<Vec<Option<u64>>>>,
+pub struct RecordedResults {
+    pub(super) animations: BTreeMap<String, RecordedAnimation>,
+    pub(super) sliders: BTreeMap<String, Vec<Vec<Option<u64>>>>,
     pub(super) distributions: BTreeMap<String, Vec<Vec<u64>>>,
-    pub(super) pictures: BTreeMap<String, Picture>,
+    pub(super) pictures: BTreeMap<String, RecordedDrawing>,
     pub(super) stills: BTreeMap<String, super::figure_stills::Stills>,
 }
 
-impl Played {
-    /// A phrase of the prose with the number of this name; none if there is no such number.
+impl ChapterResults {
+    /// Updates a phrase with the named number. Returns `None` if there is no such number.
     #[must_use]
-    pub fn phrase(&self, name: &str, written: &str) -> Option<Result<String, String>> {
-        let given = self.inputs.get(name).map(|value| renewed_in(self.lang, written, *value, true));
-        given.or_else(|| {
-            self.numbers.get(name).map(|value| renewed_in(self.lang, written, *value, false))
+    pub fn phrase(&self, name: &str, text: &str) -> Option<Result<String, String>> {
+        let input =
+            self.inputs.get(name).map(|value| update_phrase_in(self.lang, text, *value, true));
+        input.or_else(|| {
+            self.numbers.get(name).map(|value| update_phrase_in(self.lang, text, *value, false))
         })
     }
 }
 
-/// One run, and what is counted in it.
-struct Turn<'s> {
+/// One run and the numbers to measure in it.
+struct MeasurementJob<'s> {
     run: &'s str,
     seed: Option<u64>,
     set: Vec<String>,
     members: Option<u32>,
-    numbers: Vec<&'s Number>,
-    /// Where the numbers stand, for faults.
+    numbers: Vec<&'s MeasuredNumber>,
+    /// The file that defines the numbers, for error messages.
     file: &'s str,
 }
 
-/// What a turn gave, in the order of its numbers.
-type Counted = Result<Vec<Option<u64>>, String>;
+/// A job's results, in the order of its numbers.
+type JobMeasurements = Result<Vec<Option<u64>>, String>;
 
-impl Shelf {
-    /// Plays everything that the chapters show; what cannot be played is a fault.
+impl BookSources {
+    /// Runs every scenario that the chapters use, and records failures as errors.
     pub fn play(&mut self) {
-        let (mut played, mut faults) = (Played::default(), Vec::new());
-        let all = std::mem::take(&mut self.stages);
-        self.count(&all, &mut played, &mut faults);
-        self.look_up(&all, &mut played, &mut faults);
-        self.turn(&all, &mut played, &mut faults);
-        self.stage(&all, &mut played, &mut faults);
-        self.draw(&all, &mut played, &mut faults);
-        self.draw_figures(&all, &mut played, &mut faults);
-        self.sweep_distributions(&all, &mut played, &mut faults);
+        let (mut results, mut errors) = (ChapterResults::default(), Vec::new());
+        let chapters = std::mem::take(&mut self.stages);
+        self.measure_numbers(&chapters, &mut results, &mut errors);
+        self.resolve_inputs(&chapters, &mut results, &mut errors);
+        self.render_sliders(&chapters, &mut results, &mut errors);
+        self.render_animations(&chapters, &mut results, &mut errors);
+        self.render_drawings(&chapters, &mut results, &mut errors);
+        self.draw_figures(&chapters, &mut results, &mut errors);
+        self.sweep_distributions(&chapters, &mut results, &mut errors);
         let pages = self.pages().filter(|(file, _)| self.is_selected(file));
         let pages: Vec<_> =
-            pages.map(|(file, text)| (file, Listings::of(text, self.lang))).collect();
-        played.transcripts = self.transcribe(&pages, &mut faults);
-        faults.extend(self.check_manifests(&pages));
-        (self.stages, self.played) = (all, played);
-        self.faults.extend(faults);
+            pages.map(|(file, text)| (file, Listings::parse(text, self.lang))).collect();
+        results.transcripts = self.record_transcripts(&pages, &mut errors);
+        errors.extend(self.check_manifests(&pages));
+        (self.stages, self.played) = (chapters, results);
+        self.faults.extend(errors);
     }
 
-    fn counted(&self, turns: &[Turn<'_>]) -> Vec<Counted> {
-        let disk = Disk(&self.root);
-        self.runs.each(turns.iter().collect(), |turn: &Turn<'_>| {
-            let mut plan = plan(&scenario_file(turn.run), (turn.seed, &turn.set), &disk)?;
-            plan.cluster.etcd = turn.members.unwrap_or(plan.cluster.etcd);
-            measure(plan, &turn.numbers)
+    fn run_measurements(&self, jobs: &[MeasurementJob<'_>]) -> Vec<JobMeasurements> {
+        let disk = ProjectDirectory(&self.root);
+        self.runs.parallel_map(jobs.iter().collect(), |job: &MeasurementJob<'_>| {
+            let mut plan = load_plan(&scenario_file(job.run), (job.seed, &job.set), &disk)?;
+            plan.cluster.etcd = job.members.unwrap_or(plan.cluster.etcd);
+            measure(plan, &job.numbers)
         })
     }
 
-    /// The numbers of the prose; those of one scenario come from one run.
-    fn count(&self, all: &[(String, Stages)], played: &mut Played, faults: &mut Vec<Fault>) {
-        let mut turns: Vec<Turn<'_>> = Vec::new();
-        for (file, stages) in all {
-            for number in &stages.numbers {
+    /// Measures the numbers in the prose. Numbers from the same scenario share a run.
+    fn measure_numbers(
+        &self,
+        chapters: &[(String, ChapterSpec)],
+        results: &mut ChapterResults,
+        errors: &mut Vec<BookError>,
+    ) {
+        let mut jobs: Vec<MeasurementJob<'_>> = Vec::new();
+        for (file, chapter) in chapters {
+            for number in &chapter.numbers {
                 for seed in seeds_of(number.seeds) {
-                    let same = |turn: &&mut Turn<'_>| {
-                        turn.run == number.run
-                            && turn.set == number.set
-                            && (turn.seed, turn.members) == (seed, number.members)
+                    let same = |job: &&mut MeasurementJob<'_>| {
+                        job.run == number.run
+                            && job.set == number.set
+                            && (job.seed, job.members) == (seed, number.members)
                     };
-                    match turns.iter_mut().find(same) {
-                        Some(turn) => turn.numbers.push(number),
-                        None => turns.push(Turn {
+                    match jobs.iter_mut().find(same) {
+                        Some(job) => job.numbers.push(number),
+                        None => jobs.push(MeasurementJob {
                             run: &number.run,
                             seed,
                             set: number.set.clone(),
@@ -134,145 +143,173 @@ impl Shelf {
                 }
             }
         }
-        let mut found: BTreeMap<&str, (&str, &Number, Vec<Option<u64>>)> = BTreeMap::new();
-        for (turn, values) in turns.iter().zip(self.counted(&turns)) {
-            let values = values.unwrap_or_else(|why| {
-                faults.push(fault(turn.file, why));
+        let mut found: BTreeMap<&str, (&str, &MeasuredNumber, Vec<Option<u64>>)> = BTreeMap::new();
+        for (job, values) in jobs.iter().zip(self.run_measurements(&jobs)) {
+            let values = values.unwrap_or_else(|error| {
+                errors.push(file_error(job.file, error));
                 Vec::new()
             });
-            for (number, value) in turn.numbers.iter().zip(values) {
-                let all = found.entry(&number.name);
-                all.or_insert_with(|| (turn.file, number, Vec::new())).2.push(value);
+            for (number, value) in job.numbers.iter().zip(values) {
+                let entry = found.entry(&number.name);
+                entry.or_insert_with(|| (job.file, number, Vec::new())).2.push(value);
             }
         }
         for (name, (file, number, values)) in found {
-            let wanted = seeds_of(number.seeds).len();
-            if values.len() > wanted {
-                faults.push(fault(file, format!("`{name}` sayısı iki kez var")));
+            let expected = seeds_of(number.seeds).len();
+            if values.len() > expected {
+                errors.push(file_error(file, format!("`{name}` sayısı iki kez var")));
             }
             let values = values.into_iter().collect::<Option<Vec<u64>>>().unwrap_or_default();
             let value = if number.least { values.iter().min() } else { values.iter().max() };
             match value {
-                Some(value) => drop(played.numbers.insert(name.to_owned(), *value)),
+                Some(value) => drop(results.numbers.insert(name.to_owned(), *value)),
                 None => {
-                    let what = format!("`{name}` sayısı bu koşuda hiç oluşmadı");
-                    faults.push(fault(file, what));
+                    let message = format!("`{name}` sayısı bu koşuda hiç oluşmadı");
+                    errors.push(file_error(file, message));
                 }
             }
         }
     }
 
-    /// The numbers that the runs are given.
-    fn look_up(&self, all: &[(String, Stages)], played: &mut Played, faults: &mut Vec<Fault>) {
-        for (file, stages) in all {
-            for one in &stages.inputs {
-                if played.numbers.contains_key(&one.name) || played.inputs.contains_key(&one.name) {
-                    faults.push(fault(file, format!("`{}` sayısı iki kez var", one.name)));
+    fn resolve_inputs(
+        &self,
+        chapters: &[(String, ChapterSpec)],
+        results: &mut ChapterResults,
+        errors: &mut Vec<BookError>,
+    ) {
+        for (file, chapter) in chapters {
+            for input in &chapter.inputs {
+                if results.numbers.contains_key(&input.name)
+                    || results.inputs.contains_key(&input.name)
+                {
+                    errors.push(file_error(file, format!("`{}` sayısı iki kez var", input.name)));
                 }
-                match scenario_input_values::value(one, file, &Disk(&self.root)) {
-                    Ok(value) => drop(played.inputs.insert(one.name.clone(), value)),
-                    Err(why) => faults.push(fault(file, why)),
+                match scenario_input_values::value(input, file, &ProjectDirectory(&self.root)) {
+                    Ok(value) => drop(results.inputs.insert(input.name.clone(), value)),
+                    Err(error) => errors.push(file_error(file, error)),
                 }
             }
         }
     }
 
-    /// The dials: one run for each value.
-    fn turn(&self, all: &[(String, Stages)], played: &mut Played, faults: &mut Vec<Fault>) {
-        let dials: Vec<(&String, &Dial)> = all
+    /// Renders the sliders, with one run per value and seed.
+    fn render_sliders(
+        &self,
+        chapters: &[(String, ChapterSpec)],
+        results: &mut ChapterResults,
+        errors: &mut Vec<BookError>,
+    ) {
+        let sliders: Vec<(&String, &SliderSpec)> = chapters
             .iter()
-            .flat_map(|(file, one)| one.dials.iter().map(move |dial| (file, dial)))
+            .flat_map(|(file, spec)| spec.dials.iter().map(move |slider| (file, slider)))
             .collect();
-        for (file, dial) in dials {
-            let seeds = seeds_of(dial.seeds);
-            let turn = |value: &String, seed: Option<u64>| Turn {
-                run: &dial.run,
+        for (file, slider) in sliders {
+            let seeds = seeds_of(slider.seeds);
+            let job = |value: &String, seed: Option<u64>| MeasurementJob {
+                run: &slider.run,
                 seed,
-                set: vec![format!("{}={value}", dial.setting)],
+                set: vec![format!("{}={value}", slider.setting)],
                 members: None,
-                numbers: dial.shows.iter().collect(),
+                numbers: slider.shows.iter().collect(),
                 file,
             };
-            let turns: Vec<Turn<'_>> = dial
+            let jobs: Vec<MeasurementJob<'_>> = slider
                 .values
                 .iter()
-                .flat_map(|value| seeds.iter().map(move |seed| turn(value, *seed)))
+                .flat_map(|value| seeds.iter().map(move |seed| job(value, *seed)))
                 .collect();
-            match self.counted(&turns).into_iter().collect::<Result<Vec<_>, _>>() {
-                Ok(all) => {
-                    let rows: Vec<_> = all.chunks(seeds.len()).map(worst).collect();
-                    played.dials.insert(dial.id.clone(), interactive_widgets::dial(dial, &rows));
-                    played.recorded.dials.insert(dial.id.clone(), rows);
+            match self.run_measurements(&jobs).into_iter().collect::<Result<Vec<_>, _>>() {
+                Ok(values) => {
+                    let rows: Vec<_> = values.chunks(seeds.len()).map(worst_per_column).collect();
+                    results.dials.insert(
+                        slider.id.clone(),
+                        interactive_widgets::render_slider(slider, &rows),
+                    );
+                    results.recorded.sliders.insert(slider.id.clone(), rows);
                 }
-                Err(why) => faults.push(fault(file, why)),
+                Err(error) => errors.push(file_error(file, error)),
             }
         }
     }
 
-    fn draw(&self, all: &[(String, Stages)], played: &mut Played, faults: &mut Vec<Fault>) {
-        let disk = Disk(&self.root);
-        let drawings: Vec<(&String, &Drawing)> = all
+    fn render_drawings(
+        &self,
+        chapters: &[(String, ChapterSpec)],
+        results: &mut ChapterResults,
+        errors: &mut Vec<BookError>,
+    ) {
+        let disk = ProjectDirectory(&self.root);
+        let drawings: Vec<(&String, &DrawingSpec)> = chapters
             .iter()
-            .flat_map(|(file, one)| one.drawings.iter().map(move |one| (file, one)))
+            .flat_map(|(file, chapter)| chapter.drawings.iter().map(move |spec| (file, spec)))
             .collect();
         let with_english = self.root.join("book/src/en").is_dir();
-        let drawn = self.runs.each(drawings.clone(), |(_, one)| {
-            plan(&scenario_file(&one.run), (None, &[]), &disk)
-                .and_then(|plan| picture(plan, one, with_english))
+        let drawn = self.runs.parallel_map(drawings.clone(), |(_, spec)| {
+            load_plan(&scenario_file(&spec.run), (None, &[]), &disk)
+                .and_then(|plan| record_drawing(plan, spec, with_english))
         });
         for ((file, drawing), drawn) in drawings.into_iter().zip(drawn) {
             match drawn {
                 Ok(drawn) => {
-                    played.drawings.insert(drawing.id.clone(), framed(Lang::Tr, drawing, &drawn));
-                    played.recorded.pictures.insert(drawing.id.clone(), drawn);
+                    results
+                        .drawings
+                        .insert(drawing.id.clone(), render_figure(Lang::Tr, drawing, &drawn));
+                    results.recorded.pictures.insert(drawing.id.clone(), drawn);
                 }
-                Err(why) => faults.push(fault(file, why)),
+                Err(error) => errors.push(file_error(file, error)),
             }
         }
     }
 
-    fn stage(&self, all: &[(String, Stages)], played: &mut Played, faults: &mut Vec<Fault>) {
-        let disk = Disk(&self.root);
-        let stages: Vec<(&String, &Stage)> = all
+    fn render_animations(
+        &self,
+        chapters: &[(String, ChapterSpec)],
+        results: &mut ChapterResults,
+        errors: &mut Vec<BookError>,
+    ) {
+        let disk = ProjectDirectory(&self.root);
+        let stages: Vec<(&String, &AnimationSpec)> = chapters
             .iter()
-            .flat_map(|(file, one)| one.stages.iter().map(move |one| (file, one)))
+            .flat_map(|(file, chapter)| chapter.stages.iter().map(move |spec| (file, spec)))
             .collect();
-        let scenes = self.runs.each(stages.clone(), |(_, stage)| {
-            plan(&scenario_file(&stage.run), (None, &[]), &disk).and_then(|plan| act(plan, stage))
+        let recordings = self.runs.parallel_map(stages.clone(), |(_, stage)| {
+            load_plan(&scenario_file(&stage.run), (None, &[]), &disk)
+                .and_then(|plan| record_animation(plan, stage))
         });
-        for ((file, stage), scene) in stages.into_iter().zip(scenes) {
-            match scene {
-                Ok(scene) => {
-                    for (name, look) in &scene.bookmarks {
+        for ((file, stage), recording) in stages.into_iter().zip(recordings) {
+            match recording {
+                Ok(recording) => {
+                    for (name, sample) in &recording.bookmarks {
                         let moment = (stage.run.clone(), name.clone());
-                        let place = || (stage.id.clone(), *look);
-                        played.moments.entry(moment).or_insert_with(place);
+                        let target = || (stage.id.clone(), *sample);
+                        results.moments.entry(moment).or_insert_with(target);
                     }
-                    let shown = interactive_widgets::stage(stage, &scene, &played.numbers);
-                    played.stages.insert(stage.id.clone(), shown);
-                    played.recorded.scenes.insert(stage.id.clone(), scene);
+                    let html =
+                        interactive_widgets::render_animation(stage, &recording, &results.numbers);
+                    results.stages.insert(stage.id.clone(), html);
+                    results.recorded.animations.insert(stage.id.clone(), recording);
                 }
-                Err(why) => faults.push(fault(file, why)),
+                Err(error) => errors.push(file_error(file, error)),
             }
         }
     }
 }
 
-/// The seeds to play with; none is the scenario's own.
-fn seeds_of(many: u64) -> Vec<Option<u64>> {
-    if many == 0 { vec![None] } else { (1..=many).map(Some).collect() }
+/// The seeds to run. `None` means the scenario's own seed.
+fn seeds_of(count: u64) -> Vec<Option<u64>> {
+    if count == 0 { vec![None] } else { (1..=count).map(Some).collect() }
 }
 
-/// The worst of each number over some seeds; what never came with one of them is the worst.
-fn worst(runs: &[Vec<Option<u64>>]) -> Vec<Option<u64>> {
+/// The maximum of each number across seeds, or `None` if any seed produced no value.
+fn worst_per_column(runs: &[Vec<Option<u64>>]) -> Vec<Option<u64>> {
     let columns = runs.first().map_or(0, Vec::len);
     let worst = |column: usize| {
-        let all: Option<Vec<u64>> = runs.iter().map(|row| row[column]).collect();
-        all.and_then(|all| all.into_iter().max())
+        let values: Option<Vec<u64>> = runs.iter().map(|row| row[column]).collect();
+        values.and_then(|values| values.into_iter().max())
     };
     (0..columns).map(worst).collect()
 }
 
-fn fault(file: &str, what: String) -> Fault {
-    Fault { file: file.to_owned(), line: 1, what }
+fn file_error(file: &str, message: String) -> BookError {
+    BookError { file: file.to_owned(), line: 1, what: message }
 }

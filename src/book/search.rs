@@ -1,10 +1,10 @@
 //! The book's search, which matches Turkish words typed with or without diacritics.
 //!
-//! The index holds each page's title, headings and words in small letters, and the pairs of the
-//! glossary. Words that begin alike or differ in their tails only fit, so `kümenin` finds `küme`,
-//! and `Service` finds `servis`. Dots and tails of letters count when they are typed (`uç` is not
-//! `üç`); when they are not typed, or nothing is found with them, both sides are folded ([`fold`]),
-//! so `dugum` finds `düğüm`. `theme/arama.js` follows the same rules in the reader's browser.
+//! The index holds each page's title, headings and words in lowercase, and the glossary pairs. Words match if
+//! they share a prefix or differ only in suffixes, so `kümenin` finds `küme`, and `Service` finds `servis`.
+//! Diacritics in the query are significant (`uç` is not `üç`). If the query has none, or finds nothing with
+//! them, both sides are folded ([`fold`]), so `dugum` finds `düğüm`. `theme/arama.js` implements the same
+//! rules in the browser.
 
 use std::collections::BTreeMap;
 use std::collections::BTreeSet;
@@ -14,81 +14,85 @@ use serde::{Deserialize, Serialize};
 use crate::dashboard::default_key_bindings::BINDINGS;
 use crate::texts::{Lang, fold};
 
-use super::directive_parser::{Directive, Part, parts};
-use super::source_loader::{Appendix, Shelf, page_name};
+use super::directive_parser::{ChapterPart, Directive, split_chapter};
+use super::source_loader::{Appendix, BookSources, page_name};
+
+#[doc(hidden)]
+pub use crate::aliases::search::*;
 
 /// Shortest stem that two forms of a word must share.
-pub const STEM: usize = 4;
-/// Most letters by which two forms may differ behind a shared stem.
-const ENDING_MAX: usize = 3;
-/// Most occurrences of a word on a page that count.
-const OFTEN: u32 = 8;
+pub const MIN_STEM_LENGTH: usize = 4;
+/// The maximum number of letters by which two forms may differ after a shared stem.
+const MAX_SUFFIX: usize = 3;
+/// The cap on how many occurrences of a word add to a page's score.
+const MAX_OCCURRENCES: u32 = 8;
 
-/// Words of a question that say nothing about its subject; folded.
-const SMALL: &[&str] = &[
+/// Turkish stop words, without diacritics.
+const STOP_WORDS: &[&str] = &[
     "ama", "bir", "bu", "da", "de", "icin", "ile", "ise", "kim", "mi", "mu", "nasil", "ne",
     "neden", "nedir", "nerede", "olur", "the", "ve", "veya", "ya",
 ];
 
-/// The same in English.
-const ENGLISH_SMALL: &str = "an and are do does how in is of the to what when why";
+const ENGLISH_STOP_WORDS: &str = "an and are do does how in is of the to what when why";
 
-/// Endings of English words, the longest first.
-const ENGLISH_ENDINGS: [&str; 8] = ["ies", "ied", "ing", "ed", "es", "e", "s", "y"];
+/// English suffixes, longest first.
+const ENGLISH_SUFFIXES: [&str; 8] = ["ies", "ied", "ing", "ed", "es", "e", "s", "y"];
 
-/// Tails of Turkish nouns; folded. A word may have several.
-const TAILS: &[&str] = &[
+/// Turkish noun suffixes, without diacritics. A word may have several.
+const NOUN_SUFFIXES: &[&str] = &[
     "a", "ca", "ce", "ci", "da", "dan", "de", "den", "e", "i", "im", "in", "ki", "la", "lar", "le",
     "ler", "li", "lik", "lu", "n", "na", "nda", "ndan", "nde", "nden", "ne", "ni", "nin", "nu",
     "nun", "si", "siz", "su", "suz", "ta", "tan", "te", "ten", "u", "um", "un", "ya", "ye", "yi",
     "yla", "yle", "yu",
 ];
 
-/// One page of the index.
 #[derive(Debug, Default, Serialize, Deserialize)]
-struct Page {
+#[serde(rename = "Page")]
+struct IndexedPage {
     page: String,
     title: String,
     /// The words of the title.
     names: BTreeSet<String>,
-    /// The words of its headings.
+    /// The words of the headings.
     heads: BTreeSet<String>,
-    /// All other words, and how often they stand there.
+    /// All other words, with their number of occurrences.
     words: BTreeMap<String, u32>,
 }
 
-/// All pages, and the words that mean the same.
+/// The indexed pages and synonyms.
 #[derive(Debug, Default, Serialize, Deserialize)]
-struct Index {
-    pages: Vec<Page>,
+#[serde(rename = "Index")]
+struct SearchIndex {
+    pages: Vec<IndexedPage>,
     /// English and Turkish words of each row of the glossary.
     terms: Vec<[Vec<String>; 2]>,
-    /// Whether its words are English stems.
+    /// Whether the words are English stems.
     #[serde(default)]
     english: bool,
 }
 
 /// The index of all pages, as JSON.
 #[must_use]
-pub fn index(shelf: &Shelf) -> String {
-    let mut index = Index { english: shelf.lang == Lang::En, ..Index::default() };
-    for chapter in &shelf.chapters {
+pub fn index(book: &BookSources) -> String {
+    let mut index = SearchIndex { english: book.lang == Lang::En, ..SearchIndex::default() };
+    for chapter in &book.chapters {
         let file = page_name(&chapter.file).replace(".md", ".html");
         let body = chapter.text.split_once("-->").map_or(chapter.text.as_str(), |(_, body)| body);
-        index.pages.push(entry(file, &chapter.front.title, body, shelf));
+        index.pages.push(index_page(file, &chapter.front.title, body, book));
     }
-    for Appendix { file, text } in &shelf.appendices {
+    for Appendix { file, text } in &book.appendices {
         let name = page_name(file).trim_end_matches(".md");
         let title = text.lines().find_map(|line| line.strip_prefix("# ")).unwrap_or(name);
         let page = if name == "README" { "index" } else { name };
-        let mut page = entry(format!("{page}.html"), title, text, shelf);
+        let mut page = index_page(format!("{page}.html"), title, text, book);
         if name == "sozluk" {
-            index.terms = stemmed(text, index.english).lines().filter_map(term).collect();
-            // What is explained here is a heading of this page.
+            index.terms =
+                stemmed(text, index.english).lines().filter_map(parse_glossary_row).collect();
+            // Glossary terms rank like headings of this page.
             page.heads.extend(index.terms.iter().flatten().flatten().cloned());
         }
         if name.starts_with("ek-") {
-            // A collection has many words; the chapter explains them.
+            // Ignore word frequency in appendices, so that the explaining chapter ranks first.
             page.words.values_mut().for_each(|count| *count = 0);
         }
         index.pages.push(page);
@@ -96,176 +100,180 @@ pub fn index(shelf: &Shelf) -> String {
     serde_json::to_string(&index).unwrap_or_default()
 }
 
-fn entry(page: String, title: &str, text: &str, shelf: &Shelf) -> Page {
-    let is_english = shelf.lang == Lang::En;
+fn index_page(page: String, title: &str, text: &str, book: &BookSources) -> IndexedPage {
+    let is_english = book.lang == Lang::En;
     let names: BTreeSet<String> = words(&stemmed(title, is_english)).collect();
     let mut heads = BTreeSet::new();
     let mut body: BTreeMap<String, u32> = BTreeMap::new();
-    for line in stemmed(&read(text, shelf), is_english).lines() {
-        // Smaller headings name the items of a collection, not what a page is about.
+    for line in stemmed(&visible_text(text, book), is_english).lines() {
+        // Lower-level headings name list items rather than the page's topic.
         if line.starts_with("# ") || line.starts_with("## ") {
             heads.extend(words(line));
         } else {
             words(line).for_each(|word| *body.entry(word).or_default() += 1);
         }
     }
-    Page { page, title: title.to_owned(), names, heads, words: body }
+    IndexedPage { page, title: title.to_owned(), names, heads, words: body }
 }
 
-/// What a reader reads of a text with directives.
-pub(super) fn read(text: &str, shelf: &Shelf) -> String {
-    let parts = parts(text).into_iter().map(|part| match part {
-        Part::Text(text) => text.to_owned(),
-        Part::Directive(directive) => said(&directive, shelf),
+/// Replaces the directives in `text` with the text that a reader sees.
+pub(super) fn visible_text(text: &str, book: &BookSources) -> String {
+    let parts = split_chapter(text).into_iter().map(|part| match part {
+        ChapterPart::Text(text) => text.to_owned(),
+        ChapterPart::Directive(directive) => directive_text(&directive, book),
     });
     parts.collect()
 }
 
-/// What a reader reads where a directive stands.
-fn said(directive: &Directive<'_>, shelf: &Shelf) -> String {
+/// The visible text of a directive.
+fn directive_text(directive: &Directive<'_>, book: &BookSources) -> String {
     let id = directive.args.split_whitespace().next().unwrap_or_default();
     match directive.word {
         "iddia" | "tahmin" | "sayi" | "elle" | "yanit" => {
-            read(directive.body.unwrap_or_default(), shelf)
+            visible_text(directive.body.unwrap_or_default(), book)
         }
-        // A comment is no heading.
+        // Remove `#` so that YAML comments are not taken for headings.
         "manifest" => format!("{id}\n{}", directive.body.unwrap_or_default().replace('#', "")),
         "kubectl" => {
             let lines = directive.body.unwrap_or_default().lines().map(str::trim);
-            let typed = lines.filter(|line| !line.starts_with('#') && !line.starts_with("sleep "));
-            typed.collect::<Vec<_>>().join("\n")
+            let commands =
+                lines.filter(|line| !line.starts_with('#') && !line.starts_with("sleep "));
+            commands.collect::<Vec<_>>().join("\n")
         }
         "terim" => directive.args.to_owned(),
         "duzeltme" => {
-            let found = shelf.corrections.iter().find(|one| one.id == id);
+            let found = book.corrections.iter().find(|note| note.id == id);
             found
-                .map(|one| format!("{} {} {}", one.claim, one.natural, one.truth))
+                .map(|note| format!("{} {} {}", note.claim, note.natural, note.truth))
                 .unwrap_or_default()
         }
         "sinama" => {
-            let found = shelf.questions.iter().find(|one| one.id == id);
-            found.map(|one| format!("{} {}", one.ask, one.why)).unwrap_or_default()
+            let found = book.questions.iter().find(|quiz| quiz.id == id);
+            found.map(|quiz| format!("{} {}", quiz.ask, quiz.why)).unwrap_or_default()
         }
         "alistirma" => {
-            let name = if shelf.lang == Lang::En { "text.en.md" } else { "text.md" };
-            let file = shelf.root.join(format!("scenarios/exercises/{id}/{name}"));
-            // A task's heading is no heading of the chapter.
+            let name = if book.lang == Lang::En { "text.en.md" } else { "text.md" };
+            let file = book.root.join(format!("scenarios/exercises/{id}/{name}"));
+            // An exercise's headings are not headings of the chapter.
             std::fs::read_to_string(file).unwrap_or_default().replace('#', "")
         }
         "cizim" => {
-            let mut all = shelf.stages.iter().flat_map(|(_, one)| &one.drawings);
-            all.find(|one| one.id == id).map(|one| one.title.clone()).unwrap_or_default()
+            let mut drawings = book.stages.iter().flat_map(|(_, chapter)| &chapter.drawings);
+            drawings
+                .find(|drawing| drawing.id == id)
+                .map(|drawing| drawing.title.clone())
+                .unwrap_or_default()
         }
         "tuslar" => {
-            let said = BINDINGS.iter().map(|one| {
-                [one.name.template(shelf.lang), one.help.template(shelf.lang)].join(" ")
+            let labels = BINDINGS.iter().map(|binding| {
+                [binding.name.template(book.lang), binding.help.template(book.lang)].join(" ")
             });
-            said.collect::<Vec<_>>().join(" ")
+            labels.collect::<Vec<_>>().join(" ")
         }
         _ => String::new(),
     }
 }
 
 /// The words of both languages in a row of the glossary.
-fn term(line: &str) -> Option<[Vec<String>; 2]> {
+fn parse_glossary_row(line: &str) -> Option<[Vec<String>; 2]> {
     let mut cells = line.strip_prefix('|')?.split('|').map(str::trim);
     let (english, turkish) = (cells.next()?, cells.next()?);
-    let said = |cell: &str| words(cell.trim_start_matches("to ")).collect::<Vec<_>>();
-    let pair = [said(english), said(turkish)];
+    let tokenize = |cell: &str| words(cell.trim_start_matches("to ")).collect::<Vec<_>>();
+    let pair = [tokenize(english), tokenize(turkish)];
     (pair.iter().all(|side| !side.is_empty()) && pair[0] != pair[1]).then_some(pair)
 }
 
-/// The words of a text in small letters, in their order; a tail behind an apostrophe goes.
+/// Splits text into lowercase words, dropping suffixes after an apostrophe.
 pub fn words(text: &str) -> impl Iterator<Item = String> {
-    let apostrophe = |letter: char| matches!(letter, '\'' | '’');
-    text.split(move |letter: char| !letter.is_alphanumeric() && !apostrophe(letter))
+    let apostrophe = |ch: char| matches!(ch, '\'' | '’');
+    text.split(move |ch: char| !ch.is_alphanumeric() && !apostrophe(ch))
         .filter_map(move |word| word.trim_start_matches(apostrophe).split(apostrophe).next())
-        .map(small)
+        .map(turkish_lowercase)
         .filter(|word| word.chars().count() > 1)
 }
 
-/// An English text with each word cut to its stem and without [`ENGLISH_SMALL`]; any other as it is.
+/// Stems English text and removes [`ENGLISH_STOP_WORDS`]. Other text is returned unchanged.
 fn stemmed(text: &str, is_english: bool) -> String {
     if !is_english {
         return text.to_owned();
     }
     let stem = |piece: &str| {
-        let word = piece.trim_end_matches(|it: char| !it.is_alphanumeric());
-        if ENGLISH_SMALL.split(' ').any(|it| it == word) {
+        let word = piece.trim_end_matches(|ch: char| !ch.is_alphanumeric());
+        if ENGLISH_STOP_WORDS.split(' ').any(|stop| stop == word) {
             return piece[word.len()..].to_owned();
         }
-        let stems = ENGLISH_ENDINGS.iter().filter_map(|ending| word.strip_suffix(ending));
+        let stems = ENGLISH_SUFFIXES.iter().filter_map(|ending| word.strip_suffix(ending));
         let mut stems = stems.filter(|stem| stem.chars().count() >= 3 && !word.ends_with("ss"));
         format!("{}{}", stems.next().unwrap_or(word), &piece[word.len()..])
     };
-    text.to_lowercase().split_inclusive(|it: char| !it.is_alphanumeric()).map(stem).collect()
+    text.to_lowercase().split_inclusive(|ch: char| !ch.is_alphanumeric()).map(stem).collect()
 }
 
-/// Small letters, as Turkish has them.
-fn small(word: &str) -> String {
+fn turkish_lowercase(word: &str) -> String {
     let word = word.replace('I', "ı").replace('İ', "i");
     word.to_lowercase()
 }
 
-/// How well a typed word fits a word of a page: 3 the same, 2 a form of it, 1 the same stem, 0 not.
+/// Scores a query word against an indexed word: 3 if equal, 2 for an inflected form, 1 for the same stem,
+/// otherwise 0.
 #[must_use]
-pub fn fits(typed: &str, word: &str) -> u32 {
-    let bare = fold(typed);
-    if bare == typed {
-        return fits_letters(typed, &fold(word));
+pub fn match_score(typed: &str, word: &str) -> u32 {
+    let folded = fold(typed);
+    if folded == typed {
+        return match_score_unfolded(typed, &fold(word));
     }
-    fits_letters(typed, word).min(fits_letters(&bare, &fold(word)))
+    match_score_unfolded(typed, word).min(match_score_unfolded(&folded, &fold(word)))
 }
 
-/// How well letters fit letters.
-fn fits_letters(typed: &str, word: &str) -> u32 {
+/// Scores two words without folding diacritics.
+fn match_score_unfolded(typed: &str, word: &str) -> u32 {
     if typed == word {
         return 3;
     }
-    let shared = typed.chars().zip(word.chars()).take_while(|(one, two)| one == two).count();
+    let shared = typed.chars().zip(word.chars()).take_while(|(a, b)| a == b).count();
     let (typed_length, word_length) = (typed.chars().count(), word.chars().count());
     if shared == typed_length {
-        let tail = is_tail(&word[typed.len()..], ENDING_MAX);
-        return if typed_length >= STEM || tail { 2 } else { 0 };
+        let is_suffix = is_suffix_chain(&word[typed.len()..], MAX_SUFFIX);
+        return if typed_length >= MIN_STEM_LENGTH || is_suffix { 2 } else { 0 };
     }
-    let rest = |whole: &str| whole.chars().skip(shared).collect::<String>();
-    if shared >= STEM.min(word_length)
-        && is_tail(&rest(typed), ENDING_MAX)
-        && is_tail(&rest(word), ENDING_MAX)
+    let rest = |text: &str| text.chars().skip(shared).collect::<String>();
+    if shared >= MIN_STEM_LENGTH.min(word_length)
+        && is_suffix_chain(&rest(typed), MAX_SUFFIX)
+        && is_suffix_chain(&rest(word), MAX_SUFFIX)
     {
         return 2;
     }
     let stem = if shared == word_length {
-        shared >= STEM
+        shared >= MIN_STEM_LENGTH
     } else {
-        shared > STEM && shared + ENDING_MAX >= typed_length.min(word_length)
+        shared > MIN_STEM_LENGTH && shared + MAX_SUFFIX >= typed_length.min(word_length)
     };
     u32::from(stem)
 }
 
-/// Whether letters are tails of a noun, at most so many behind each other.
-fn is_tail(rest: &str, most: usize) -> bool {
+/// Whether `rest` consists of at most `max` noun suffixes.
+fn is_suffix_chain(rest: &str, max: usize) -> bool {
     let rest = &fold(rest);
     rest.is_empty()
-        || most > 0
-            && TAILS
+        || max > 0
+            && NOUN_SUFFIXES
                 .iter()
-                .filter_map(|tail| rest.strip_prefix(tail))
-                .any(|rest| is_tail(rest, most - 1))
+                .filter_map(|suffix| rest.strip_prefix(suffix))
+                .any(|rest| is_suffix_chain(rest, max - 1))
 }
 
-/// What was typed, and what the glossary makes of it.
-fn variants(query: &str, terms: &[[Vec<String>; 2]]) -> Vec<Vec<String>> {
-    let all: Vec<String> = words(query).collect();
-    let telling = all.iter().filter(|word| !SMALL.contains(&fold(word).as_str()));
-    let telling: Vec<String> = telling.cloned().collect();
-    let typed = if telling.is_empty() { all } else { telling };
+/// The query's words, followed by variants with glossary terms translated.
+fn query_variants(query: &str, terms: &[[Vec<String>; 2]]) -> Vec<Vec<String>> {
+    let tokens: Vec<String> = words(query).collect();
+    let keywords = tokens.iter().filter(|word| !STOP_WORDS.contains(&fold(word).as_str()));
+    let keywords: Vec<String> = keywords.cloned().collect();
+    let typed = if keywords.is_empty() { tokens } else { keywords };
     let mut variants = vec![typed.clone()];
     for [english, turkish] in terms {
         for (from, to) in [(english, turkish), (turkish, english)] {
-            let meant = |word: &String| from.iter().any(|part| form_of(word, part));
-            if from.iter().all(|part| typed.iter().any(|word| form_of(word, part))) {
-                let rest = typed.iter().filter(|word| !meant(word)).cloned();
+            let is_term = |word: &String| from.iter().any(|part| is_inflection_of(word, part));
+            if from.iter().all(|part| typed.iter().any(|word| is_inflection_of(word, part))) {
+                let rest = typed.iter().filter(|word| !is_term(word)).cloned();
                 variants.push(rest.chain(to.iter().cloned()).collect());
             }
         }
@@ -273,49 +281,50 @@ fn variants(query: &str, terms: &[[Vec<String>; 2]]) -> Vec<Vec<String>> {
     variants
 }
 
-/// Whether a typed word is a word of the glossary, with or without tails.
-fn form_of(typed: &str, word: &str) -> bool {
+/// Whether `typed` is `word` with optional suffixes.
+fn is_inflection_of(typed: &str, word: &str) -> bool {
     let (typed, word) = (fold(typed), fold(word));
-    typed.strip_prefix(&word).is_some_and(|rest| is_tail(rest, ENDING_MAX))
+    typed.strip_prefix(&word).is_some_and(|rest| is_suffix_chain(rest, MAX_SUFFIX))
 }
 
-/// How well a page answers a word: title before headings before the text, often before rarely.
-fn score(page: &Page, typed: &str) -> u32 {
-    let best = |set: &BTreeSet<String>| set.iter().map(|word| fits(typed, word)).max().unwrap_or(0);
-    let (mut fit, mut often) = (0, 0);
+/// Scores a page for a word: title matches rank above headings, then body text, then frequency.
+fn score(page: &IndexedPage, typed: &str) -> u32 {
+    let best =
+        |set: &BTreeSet<String>| set.iter().map(|word| match_score(typed, word)).max().unwrap_or(0);
+    let (mut fit, mut occurrences) = (0, 0);
     for (word, count) in &page.words {
-        let this = fits(typed, word);
-        fit = fit.max(this);
-        often += if this > 1 { *count } else { 0 };
+        let quality = match_score(typed, word);
+        fit = fit.max(quality);
+        occurrences += if quality > 1 { *count } else { 0 };
     }
-    best(&page.names) * 8 + best(&page.heads) * 4 + fit * 2 + often.min(OFTEN)
+    best(&page.names) * 8 + best(&page.heads) * 4 + fit * 2 + occurrences.min(MAX_OCCURRENCES)
 }
 
-/// The pages for a query, the best first.
+/// Returns the pages that match a query, best first.
 #[must_use]
 pub fn find(index: &str, query: &str) -> Vec<String> {
-    let index: Index = serde_json::from_str(index).unwrap_or_default();
+    let index: SearchIndex = serde_json::from_str(index).unwrap_or_default();
     let query = &stemmed(query, index.english);
-    let found = find_letters(&index, query);
-    let bare = fold(query);
-    if found.is_empty() && bare != *query { find_letters(&index, &bare) } else { found }
+    let found = rank_pages(&index, query);
+    let folded = fold(query);
+    if found.is_empty() && folded != *query { rank_pages(&index, &folded) } else { found }
 }
 
-fn find_letters(index: &Index, query: &str) -> Vec<String> {
-    let variants = variants(query, &index.terms);
-    // What was typed counts a little more than what the glossary makes of it.
+fn rank_pages(index: &SearchIndex, query: &str) -> Vec<String> {
+    let variants = query_variants(query, &index.terms);
+    // The original query has slightly more weight than its translations.
     let weight = |number: usize| if number == 0 { 4 } else { 3 };
-    let of = |page: &Page, words: &[String]| -> u32 {
-        let each: Vec<u32> = words.iter().map(|word| score(page, word)).collect();
-        if each.contains(&0) { 0 } else { each.iter().sum() }
+    let score_all = |page: &IndexedPage, words: &[String]| -> u32 {
+        let scores: Vec<u32> = words.iter().map(|word| score(page, word)).collect();
+        if scores.contains(&0) { 0 } else { scores.iter().sum() }
     };
-    let best = |page: &Page| -> u32 {
+    let best = |page: &IndexedPage| -> u32 {
         let all = variants.iter().enumerate();
-        all.map(|(number, words)| of(page, words) * weight(number)).max().unwrap_or(0)
+        all.map(|(number, words)| score_all(page, words) * weight(number)).max().unwrap_or(0)
     };
     let scored = index.pages.iter().map(|page| (best(page), &page.page));
     let mut found: Vec<(u32, &String)> = scored.filter(|(score, _)| *score > 0).collect();
-    found.sort_by(|one, two| two.0.cmp(&one.0).then_with(|| one.1.cmp(two.1)));
+    found.sort_by(|a, b| b.0.cmp(&a.0).then_with(|| a.1.cmp(b.1)));
     found.into_iter().map(|(_, page)| page.clone()).collect()
 }
 
@@ -324,7 +333,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn forms_of_a_word_find_each_other_and_short_words_are_not_eaten() {
+    fn inflected_forms_match_and_unrelated_words_do_not() {
         for (typed, word) in [
             ("kümenin", "küme"),
             ("kume", "kümenin"),
@@ -335,7 +344,7 @@ mod tests {
             ("uçlardan", "uç"),
             ("öncü", "öncü"),
         ] {
-            assert!(fits(typed, word) > 0, "{typed} finds {word}");
+            assert!(match_score(typed, word) > 0, "{typed} finds {word}");
         }
         for (typed, word) in [
             ("lider", "likit"),
@@ -345,12 +354,12 @@ mod tests {
             ("ağ", "ağır"),
             ("podman", "pod"),
         ] {
-            assert_eq!(fits(typed, word), 0, "{typed} does not find {word}");
+            assert_eq!(match_score(typed, word), 0, "{typed} does not find {word}");
         }
     }
 
     #[test]
-    fn a_tail_behind_an_apostrophe_is_no_word() {
+    fn suffix_after_an_apostrophe_is_dropped() {
         assert_eq!(words("Pod'un etcd’nin 'iş' x").collect::<Vec<_>>(), ["pod", "etcd", "iş"]);
     }
 }

@@ -11,104 +11,133 @@ use crate::scenario::scalar_types::Duration;
 use crate::texts::Lang;
 
 use super::directive_expansion::escape;
-use super::scenario_measurements::moment;
-use super::turkish_numbers::{localised, write};
+use super::scenario_measurements::to_sim_time;
+use super::turkish_numbers::{format_number, localize_number};
 
-/// The tape forgets its oldest messages, so it is read so often.
-const BITE: Span = Span::millis(20);
+#[doc(hidden)]
+pub use crate::aliases::sequence_diagram::*;
 
-/// Messages between some processes.
+/// Old deliveries are dropped from the log, so it is read at this interval.
+const POLL_INTERVAL: Span = Span::millis(20);
+
+/// The definition of a sequence diagram.
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize)]
-pub struct Talk {
-    /// From when.
+#[serde(rename = "Talk")]
+pub struct SequenceDiagramSpec {
+    /// The start time.
     pub from: Duration,
     /// The processes, from left to right.
-    pub between: Vec<Party>,
+    pub between: Vec<DiagramParticipant>,
     /// The messages, in their order.
-    pub arrows: Vec<Arrow>,
+    pub arrows: Vec<DiagramMessage>,
 }
 
-/// One who talks.
+/// A participant in a sequence diagram.
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize)]
-pub struct Party {
+#[serde(rename = "Party")]
+pub struct DiagramParticipant {
     /// The process: `apiserver-1`, `kubelet@n2`.
     pub process: String,
-    /// What the picture calls it.
+    /// The label in the diagram.
     pub name: String,
 }
 
 /// One message.
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize)]
-pub struct Arrow {
-    /// Who sends it, by the place among the parties, from 1.
+#[serde(rename = "Arrow")]
+pub struct DiagramMessage {
+    /// The sender's 1-based position among the participants.
     pub from: usize,
-    /// Who gets it.
+    /// The receiver's 1-based position.
     pub to: usize,
     /// The message, as the dashboard names it: `create`, `WatchAdded`.
     pub word: String,
-    /// The beginning of the name of the object that it is about. Default: any, or none.
+    /// The name prefix of the object that the message is about. Default: no restriction.
     #[serde(default)]
     pub about: String,
-    /// What it means.
+    /// The arrow's label.
     pub say: String,
 }
 
-/// The moment of each arrow.
+/// Finds the delivery time of each message.
 ///
-/// Errors: a message did not come before `until`.
-pub(super) fn talk(mut run: Run, talk: &Talk, until: SimTime) -> Result<Vec<SimTime>, String> {
-    let mut looked = moment(talk.from);
-    run.play_until(looked);
-    let mut moments: Vec<SimTime> = Vec::new();
-    while looked < until {
-        let next = until.min(looked + BITE);
+/// Errors: a message was not delivered before `until`.
+pub(super) fn find_message_times(
+    mut run: Run,
+    diagram: &SequenceDiagramSpec,
+    until: SimTime,
+) -> Result<Vec<SimTime>, String> {
+    let mut scanned = to_sim_time(diagram.from);
+    run.play_until(scanned);
+    let mut times: Vec<SimTime> = Vec::new();
+    while scanned < until {
+        let next = until.min(scanned + POLL_INTERVAL);
         run.play_until(next);
-        let tape = run.seen().into_iter().flat_map(|seen| seen.tape.deliveries());
-        for one in tape.filter(|one| one.at > looked && one.lost.is_none()) {
-            if talk.arrows.get(moments.len()).is_some_and(|arrow| fits(arrow, one, talk, &run)) {
-                moments.push(one.at);
+        let deliveries =
+            run.seen().into_iter().flat_map(|observation| observation.tape.deliveries());
+        for delivery in
+            deliveries.filter(|delivery| delivery.at > scanned && delivery.lost.is_none())
+        {
+            if diagram
+                .arrows
+                .get(times.len())
+                .is_some_and(|arrow| matches_delivery(arrow, delivery, diagram, &run))
+            {
+                times.push(delivery.at);
             }
         }
-        looked = next;
+        scanned = next;
     }
-    match talk.arrows.get(moments.len()) {
+    match diagram.arrows.get(times.len()) {
         Some(missing) => Err(format!("“{}” iletisi gelmedi", missing.say)),
-        None => Ok(moments),
+        None => Ok(times),
     }
 }
 
-fn party(talk: &Talk, place: usize) -> Option<&Party> {
-    talk.between.get(place.checked_sub(1)?)
+fn participant(diagram: &SequenceDiagramSpec, position: usize) -> Option<&DiagramParticipant> {
+    diagram.between.get(position.checked_sub(1)?)
 }
 
-fn fits(arrow: &Arrow, delivery: &Delivery, talk: &Talk, run: &Run) -> bool {
-    let slot = |place| run.sim().world().directory().find(&party(talk, place)?.process);
+fn matches_delivery(
+    arrow: &DiagramMessage,
+    delivery: &Delivery,
+    diagram: &SequenceDiagramSpec,
+    run: &Run,
+) -> bool {
+    let slot =
+        |position| run.sim().world().directory().find(&participant(diagram, position)?.process);
     let about = delivery.object.as_ref().map_or("", |(_, key)| key.name.as_str());
     (slot(arrow.from), slot(arrow.to)) == (Some(delivery.from), Some(delivery.to))
         && delivery.word == arrow.word
         && about.starts_with(&arrow.about)
 }
 
-/// The diagram as HTML.
-pub(super) fn drawn(lang: Lang, talk: &Talk, moments: &[SimTime]) -> String {
-    let name = |place| party(talk, place).map(|one| escape(&one.name)).unwrap_or_default();
-    let names: String = (1..=talk.between.len()).map(|at| format!("<b>{}</b>", name(at))).collect();
+pub(super) fn render_diagram(
+    lang: Lang,
+    diagram: &SequenceDiagramSpec,
+    times: &[SimTime],
+) -> String {
+    let name = |position| {
+        participant(diagram, position).map(|party| escape(&party.name)).unwrap_or_default()
+    };
+    let names: String =
+        (1..=diagram.between.len()).map(|at| format!("<b>{}</b>", name(at))).collect();
     let mut out = format!(
         "<div class=\"konusma\" style=\"--n:{}\"><p aria-hidden=\"true\">{names}</p><ol>",
-        talk.between.len()
+        diagram.between.len()
     );
-    for (arrow, at) in talk.arrows.iter().zip(moments) {
-        let (left, far) = (arrow.from.min(arrow.to), arrow.from.abs_diff(arrow.to));
-        let way = if arrow.to < arrow.from { "sola" } else { "saga" };
+    for (arrow, at) in diagram.arrows.iter().zip(times) {
+        let (left, distance) = (arrow.from.min(arrow.to), arrow.from.abs_diff(arrow.to));
+        let direction = if arrow.to < arrow.from { "sola" } else { "saga" };
         // Writing to a String cannot fail.
         let _ = write!(
             out,
-            "<li class=\"{way}\" style=\"--a:{left};--b:{far}\"><span class=\"gizli\">{} → {}: </span>\
+            "<li class=\"{direction}\" style=\"--a:{left};--b:{distance}\"><span class=\"gizli\">{} → {}: </span>\
              <span>{} <small>{} s</small></span></li>",
             name(arrow.from),
             name(arrow.to),
             escape(&arrow.say),
-            localised(lang, write(at.since(SimTime::ZERO).as_millis(), 3))
+            localize_number(lang, format_number(at.since(SimTime::ZERO).as_millis(), 3))
         );
     }
     out + "</ol></div>"

@@ -15,31 +15,34 @@ use crate::texts::book_pages::Check;
 use crate::texts::figures::FigureError;
 use crate::texts::{Key as _, Lang};
 
-use super::Fault;
-use super::chapter_ron_schema::{self, Stages};
-use super::chapter_structure_check::{problems, unfinished};
-use super::claim_verification::{Proof, prove_all};
-use super::directive_parser::{Directive, directives, words};
-use super::hardcoded_number_check::{REASONS, typed_in};
+use super::BookError;
+use super::chapter_ron_schema::{self, ChapterSpec};
+use super::chapter_structure_check::{check_directives, structure_problems};
+use super::claim_verification::{ClaimResult, verify_claims};
+use super::directive_parser::{Directive, directives, split_args};
+use super::hardcoded_number_check::{REASONS, find_hardcoded_in};
 use super::listings::Listings;
 use super::page_selection::RunCounter;
-use super::run_cache::Played;
+use super::run_cache::ChapterResults;
 use super::search;
-use super::topic_coverage::{uncovered, unshown, untaught};
+use super::topic_coverage::{check_topic_runs, check_topic_section, uncovered};
 
-/// A chapter as it stands in its file.
+#[doc(hidden)]
+pub use crate::aliases::source_loader::*;
+
+/// The source of a chapter.
 #[derive(Clone, Debug)]
-pub struct Chapter {
-    /// The file, seen from the folder of the project: `book/src/14-ariza-gunu.md`.
+pub struct ChapterSource {
+    /// The path relative to the project root, such as `book/src/14-ariza-gunu.md`.
     pub file: String,
-    /// What it says of itself.
+    /// The parsed front matter.
     pub front: Head,
-    /// Its whole text, front matter included, so that lines count right.
+    /// The full text, including the front matter so that line numbers are correct.
     pub text: String,
 }
 
-impl Chapter {
-    /// Its number, without a zero before it.
+impl ChapterSource {
+    /// The chapter number, without leading zeros.
     #[must_use]
     pub fn number(&self) -> &str {
         self.front.id.split('-').next().unwrap_or_default().trim_start_matches('0')
@@ -49,365 +52,381 @@ impl Chapter {
 /// A page without front matter: the introduction, the glossary, an appendix.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Appendix {
-    /// The file, seen from the folder of the project: `book/src/ek-araclar.md`.
+    /// The path relative to the project root, such as `book/src/ek-araclar.md`.
     pub file: String,
-    /// Its whole text.
+    /// The full text.
     pub text: String,
 }
 
-/// Everything that the book is made of.
+/// All sources of one edition of the book.
 #[derive(Clone, Debug, Default)]
-pub struct Shelf {
-    /// The folder of the project.
+pub struct BookSources {
+    /// The project root.
     pub root: PathBuf,
     /// The chapters with front matter, sorted by file.
-    pub chapters: Vec<Chapter>,
+    pub chapters: Vec<ChapterSource>,
     /// Pages without front matter, sorted by file.
     pub appendices: Vec<Appendix>,
     /// Corrections of the notes.
     pub corrections: Vec<Correction>,
-    /// What the notes name, and which run shows it.
+    /// The topics of the course notes, each with the run that demonstrates it.
     pub rows: Vec<Row>,
-    /// All questions.
+    /// All quiz questions.
     pub questions: Vec<Quiz>,
-    /// What the chapters play, by file.
-    pub stages: Vec<(String, Stages)>,
-    /// The texts of these files, with the directives in their sentences.
+    /// The parsed RON files of the chapters, with their paths.
+    pub stages: Vec<(String, ChapterSpec)>,
+    /// The source text of the RON files, including directives.
     pub stage_texts: Vec<(String, String)>,
-    /// What came of it; empty before [`Shelf::play`].
-    pub played: Played,
-    /// What could not be read.
-    pub faults: Vec<Fault>,
+    /// The results of the runs. Empty before [`BookSources::play`].
+    pub played: ChapterResults,
+    /// The errors from loading and running the book.
+    pub faults: Vec<BookError>,
     /// The language of this edition.
     pub lang: Lang,
-    /// The pages to play and check, by file name; all of them when it is empty.
+    /// The file names of the pages to run and check. Empty means all.
     pub only: Vec<String>,
-    /// How far the runs have come.
+    /// The progress of the runs.
     pub runs: RunCounter,
 }
 
-/// Where the rows stand.
 const ROWS_FILE: &str = "book/rows.ron";
 
-/// Where the corrections stand.
 const CORRECTIONS_FILE: &str = "book/corrections.ron";
 
-/// A claim and where it stands.
-struct Claim<'s> {
+/// A claim with its location.
+struct BookClaim<'s> {
     file: &'s str,
     line: usize,
     scenario: String,
     expectation: &'s str,
 }
 
-/// What was looked at and found.
+/// The result of checking the book.
 #[derive(Clone, Debug, Default)]
-pub struct Findings {
-    /// What is wrong.
-    pub faults: Vec<Fault>,
-    /// How many claims were proven.
+pub struct BookCheckReport {
+    /// The errors found.
+    pub faults: Vec<BookError>,
+    /// The number of verified claims.
     pub proven: usize,
-    /// How many chapters have all that the model asks for.
+    /// The number of chapters that have all required sections.
     pub finished: usize,
-    /// Rows of the course that no page carries.
+    /// The course topics that no page covers.
     pub uncovered: Vec<String>,
 }
 
-/// The texts of a project's folder.
-pub struct Disk<'r>(pub &'r Path);
+/// Reads sources from a project directory.
+pub struct ProjectDirectory<'r>(pub &'r Path);
 
-impl Sources for Disk<'_> {
+impl Sources for ProjectDirectory<'_> {
     fn read(&self, name: &str) -> Result<String, ReadError> {
         std::fs::read_to_string(self.0.join(name)).map_err(|_| ReadError::NotFound)
     }
 }
 
-impl Shelf {
-    /// Reads the book in the project's folder; what cannot be read is a fault.
+impl BookSources {
+    /// Reads the book under `root`. Failures are recorded in `faults`.
     #[must_use]
-    pub fn read(root: &Path) -> Shelf {
-        let mut shelf = Shelf { root: root.to_owned(), ..Shelf::default() };
-        shelf.read_pages("book/src");
-        shelf.corrections = shelf.list(CORRECTIONS_FILE, course_note_corrections::parse);
-        shelf.rows = shelf.list(ROWS_FILE, topic_to_run_table::parse);
-        shelf.read_quizzes("book/quizzes");
-        for name in names(&root.join("book/stages"), "ron") {
+    pub fn read(root: &Path) -> BookSources {
+        let mut book = BookSources { root: root.to_owned(), ..BookSources::default() };
+        book.read_pages("book/src");
+        book.corrections = book.read_list(CORRECTIONS_FILE, course_note_corrections::parse);
+        book.rows = book.read_list(ROWS_FILE, topic_to_run_table::parse);
+        book.read_quizzes("book/quizzes");
+        for name in list_files(&root.join("book/stages"), "ron") {
             let file = format!("book/stages/{name}");
-            let Some(text) = shelf.text(&file) else { continue };
-            let loaded = chapter_ron_schema::parse(&file, &search::read(&text, &shelf));
-            let more = shelf.value(&file, loaded).unwrap_or_default();
-            shelf.stages.extend(more.into_iter().map(|one| (file.clone(), one)));
-            shelf.stage_texts.push((file, text));
+            let Some(text) = book.read_file(&file) else { continue };
+            let loaded = chapter_ron_schema::parse(&file, &search::visible_text(&text, &book));
+            let parsed = book.collect_errors(&file, loaded).unwrap_or_default();
+            book.stages.extend(parsed.into_iter().map(|spec| (file.clone(), spec)));
+            book.stage_texts.push((file, text));
         }
-        shelf
+        book
     }
 
     pub(super) fn read_pages(&mut self, folder: &str) {
-        for name in names(&self.root.join(folder), "md") {
+        for name in list_files(&self.root.join(folder), "md") {
             let file = format!("{folder}/{name}");
             if name.starts_with(|first: char| first.is_ascii_digit()) {
-                self.chapter(file);
+                self.read_chapter(file);
             } else if name != "SUMMARY.md" {
-                let text = self.text(&file);
+                let text = self.read_file(&file);
                 self.appendices.extend(text.map(|text| Appendix { file, text }));
             }
         }
     }
 
     pub(super) fn read_quizzes(&mut self, folder: &str) {
-        for name in names(&self.root.join(folder), "ron") {
-            let more = self.list(&format!("{folder}/{name}"), quiz::parse);
-            self.questions.extend(more);
+        for name in list_files(&self.root.join(folder), "ron") {
+            let parsed = self.read_list(&format!("{folder}/{name}"), quiz::parse);
+            self.questions.extend(parsed);
         }
     }
 
-    fn chapter(&mut self, file: String) {
-        let Some(text) = self.text(&file) else { return };
-        if let Some(chapter) = self.value(&file, chapter::parse(&file, &text)) {
-            self.chapters.push(Chapter { file, front: chapter.head, text });
+    fn read_chapter(&mut self, file: String) {
+        let Some(text) = self.read_file(&file) else { return };
+        if let Some(chapter) = self.collect_errors(&file, chapter::parse(&file, &text)) {
+            self.chapters.push(ChapterSource { file, front: chapter.head, text });
         }
     }
 
-    fn list<T>(&mut self, file: &str, parse: fn(&str, &str) -> Loaded<Vec<T>>) -> Vec<T> {
-        let Some(text) = self.text(file) else { return Vec::new() };
-        self.value(file, parse(file, &text)).unwrap_or_default()
+    fn read_list<T>(&mut self, file: &str, parse: fn(&str, &str) -> Loaded<Vec<T>>) -> Vec<T> {
+        let Some(text) = self.read_file(file) else { return Vec::new() };
+        self.collect_errors(file, parse(file, &text)).unwrap_or_default()
     }
 
-    /// What was read; every error becomes a fault at its line.
-    pub(super) fn value<T>(&mut self, file: &str, loaded: Loaded<T>) -> Option<T> {
-        for one in loaded.diagnostics.iter().filter(|one| one.severity == Severity::Error) {
-            let line = render_diagnostics::to_json(one, &loaded.files, Lang::Tr)["line"].as_u64();
+    /// Records each error diagnostic with its line, and returns the loaded value.
+    pub(super) fn collect_errors<T>(&mut self, file: &str, loaded: Loaded<T>) -> Option<T> {
+        for diagnostic in
+            loaded.diagnostics.iter().filter(|diagnostic| diagnostic.severity == Severity::Error)
+        {
+            let line =
+                render_diagnostics::to_json(diagnostic, &loaded.files, Lang::Tr)["line"].as_u64();
             let line = line.and_then(|line| usize::try_from(line).ok()).unwrap_or(1);
-            let what = one.message(self.lang);
-            self.faults.push(Fault { file: file.to_owned(), line, what });
+            let message = diagnostic.message(self.lang);
+            self.faults.push(BookError { file: file.to_owned(), line, what: message });
         }
         loaded.value
     }
 
-    pub(super) fn text(&mut self, file: &str) -> Option<String> {
+    pub(super) fn read_file(&mut self, file: &str) -> Option<String> {
         let read = std::fs::read_to_string(self.root.join(file));
-        read.map_err(|why| {
-            let what = format!("okunamadı: {why}");
-            self.faults.push(Fault { file: file.to_owned(), line: 1, what });
+        read.map_err(|error| {
+            let message = format!("okunamadı: {error}");
+            self.faults.push(BookError { file: file.to_owned(), line: 1, what: message });
         })
         .ok()
     }
 
-    /// Checks every name and proves every claim; numbers only once everything was played.
+    /// Checks every reference and verifies every claim. Numbers are checked only after the scenarios have
+    /// run.
     #[must_use]
-    pub fn check(&self) -> Findings {
+    pub fn check(&self) -> BookCheckReport {
         self.check_with(true)
     }
 
-    /// The same; a translation need not prove the claims that it shares with its original.
-    pub fn check_with(&self, proves: bool) -> Findings {
-        let mut found = Findings { faults: self.faults.clone(), ..Findings::default() };
+    /// Like `check`, but can skip the claims, which a translation shares with its original.
+    pub fn check_with(&self, verify_claims: bool) -> BookCheckReport {
+        let mut report =
+            BookCheckReport { faults: self.faults.clone(), ..BookCheckReport::default() };
         let mut claims = Vec::new();
-        for chapter in self.chapters.iter().filter(|one| self.is_selected(&one.file)) {
-            self.check_front(chapter, &mut found);
+        for chapter in self.chapters.iter().filter(|chapter| self.is_selected(&chapter.file)) {
+            self.check_front_matter(chapter, &mut report);
         }
         for (file, text) in self.pages().filter(|(file, _)| self.is_selected(file)) {
-            self.check_directives(file, text, &mut found, &mut claims);
-            let is_finished = self.chapters.iter().any(|one| one.file == file && !one.front.draft);
-            let listings = Listings::of(text, self.lang).problems;
-            let all = problems(text, is_finished, self).into_iter().chain(listings);
-            found.faults.extend(all.map(|problem| Fault::at(file, problem)));
+            self.check_directives(file, text, &mut report, &mut claims);
+            let is_finished =
+                self.chapters.iter().any(|chapter| chapter.file == file && !chapter.front.draft);
+            let listings = Listings::parse(text, self.lang).problems;
+            let issues = check_directives(text, is_finished, self).into_iter().chain(listings);
+            report.faults.extend(issues.map(|problem| BookError::at(file, problem)));
         }
-        found.faults.extend(self.check_numbers());
+        report.faults.extend(self.check_numbers());
         if self.only.is_empty() && self.lang == Lang::Tr {
-            self.check_rows(&mut found);
-            found.uncovered = uncovered(self);
+            self.check_rows(&mut report);
+            report.uncovered = uncovered(self);
         }
         if self.lang == Lang::Tr {
-            self.check_corrections(&mut found);
+            self.check_corrections(&mut report);
         }
-        claims.retain(|_| proves);
-        self.prove(&claims, &mut found);
-        found
+        claims.retain(|_| verify_claims);
+        self.verify_claims(&claims, &mut report);
+        report
     }
 
-    /// Every quantity of a chapter and of its stages is the run's, or says why it is not.
+    /// Checks that every quantity in a chapter or its figures comes from a run or states why it does not.
     #[must_use]
-    pub fn check_numbers(&self) -> Vec<Fault> {
-        let chapters = self.chapters.iter().map(|one| (&one.file, &one.text, false));
+    pub fn check_numbers(&self) -> Vec<BookError> {
+        let chapters = self.chapters.iter().map(|chapter| (&chapter.file, &chapter.text, false));
         let stages = self.stage_texts.iter().map(|(file, text)| (file, text, true));
-        let mut faults = Vec::new();
-        for (file, text, is_stage) in chapters.chain(stages).filter(|it| self.is_selected(it.0)) {
-            let mut wrong = typed_in(self.lang, text);
-            // The directives of a chapter are checked with all others of its page.
-            for one in directives(text).filter(|_| is_stage) {
-                wrong
-                    .extend(self.wrong(&one).or_else(|| self.moved(&one)).map(|it| (one.line, it)));
+        let mut errors = Vec::new();
+        for (file, text, is_stage) in
+            chapters.chain(stages).filter(|source| self.is_selected(source.0))
+        {
+            let mut issues = find_hardcoded_in(self.lang, text);
+            // A chapter's own directives are checked in `check_directives`.
+            for directive in directives(text).filter(|_| is_stage) {
+                issues.extend(
+                    self.check_directive(&directive)
+                        .or_else(|| self.check_number_drift(&directive))
+                        .map(|message| (directive.line, message)),
+                );
             }
-            let fault = |(line, what)| Fault { file: file.clone(), line, what };
-            faults.extend(wrong.into_iter().map(fault));
+            let to_error = |(line, message)| BookError { file: file.clone(), line, what: message };
+            errors.extend(issues.into_iter().map(to_error));
         }
-        faults
+        errors
     }
 
-    /// A stage says its sentences as they are written, so their numbers cannot follow the run.
-    fn moved(&self, number: &Directive<'_>) -> Option<String> {
-        let written = number.body.filter(|_| number.word == "sayi")?;
-        let new = self.played.phrase(number.args, written)?.ok()?;
-        (new != written)
-            .then(|| Check::Moved.fill(self.lang, &[("written", written), ("new", &new)]))
+    /// Captions are rendered as written, so a number in one must match the run.
+    fn check_number_drift(&self, number: &Directive<'_>) -> Option<String> {
+        let text = number.body.filter(|_| number.word == "sayi")?;
+        let new = self.played.phrase(number.args, text)?.ok()?;
+        (new != text).then(|| Check::Moved.fill(self.lang, &[("written", text), ("new", &new)]))
     }
 
-    /// Holds every row against the scenario that it names.
-    fn check_rows(&self, found: &mut Findings) {
-        for (id, what) in unshown(&self.rows, &Disk(&self.root)) {
-            found.faults.push(self.fault_at(ROWS_FILE, &id, what));
+    /// Checks each topic against its scenario.
+    fn check_rows(&self, report: &mut BookCheckReport) {
+        for (id, message) in check_topic_runs(&self.rows, &ProjectDirectory(&self.root)) {
+            report.faults.push(self.error_at_entry(ROWS_FILE, &id, message));
         }
     }
 
-    /// Every correction says why the note was natural, and has a source that can be a link.
-    fn check_corrections(&self, found: &mut Findings) {
-        for one in &self.corrections {
-            let mut say = |what: &str| {
-                let what = format!("{}: {what}", one.id);
-                found.faults.push(self.fault_at(CORRECTIONS_FILE, &one.id, what));
+    /// Checks that every correction explains why the note seemed plausible and has a linkable source.
+    fn check_corrections(&self, report: &mut BookCheckReport) {
+        for correction in &self.corrections {
+            let mut add_error = |message: &str| {
+                let message = format!("{}: {message}", correction.id);
+                report.faults.push(self.error_at_entry(CORRECTIONS_FILE, &correction.id, message));
             };
-            if one.natural.is_empty() {
-                say("notun neden akla yatkın olduğu (natural) yazılmamış");
+            if correction.natural.is_empty() {
+                add_error("notun neden akla yatkın olduğu (natural) yazılmamış");
             }
-            if one.reference.is_empty() || one.reference.contains([' ', ':']) {
-                say("kaynak (ref), başında https:// olmayan bir adres olmalı");
+            if correction.reference.is_empty() || correction.reference.contains([' ', ':']) {
+                add_error("kaynak (ref), başında https:// olmayan bir adres olmalı");
             }
-            if !one.scenario.is_empty() && !self.root.join(scenario_file(&one.scenario)).exists() {
-                say("senaryosu yok");
+            if !correction.scenario.is_empty()
+                && !self.root.join(scenario_file(&correction.scenario)).exists()
+            {
+                add_error("senaryosu yok");
             }
         }
     }
 
-    /// A fault at the entry of a list that has this id.
-    pub(super) fn fault_at(&self, file: &str, id: &str, what: String) -> Fault {
+    /// Creates an error at the line of the entry with this id.
+    pub(super) fn error_at_entry(&self, file: &str, id: &str, message: String) -> BookError {
         let text = std::fs::read_to_string(self.root.join(file)).unwrap_or_default();
-        let named = format!("id: \"{id}\"");
-        let line = text.lines().position(|line| line.contains(&named)).map_or(1, |line| line + 1);
-        Fault { file: file.to_owned(), line, what }
+        let needle = format!("id: \"{id}\"");
+        let line = text.lines().position(|line| line.contains(&needle)).map_or(1, |line| line + 1);
+        BookError { file: file.to_owned(), line, what: message }
     }
 
     fn check_directives<'s>(
         &self,
         file: &'s str,
         text: &'s str,
-        found: &mut Findings,
-        claims: &mut Vec<Claim<'s>>,
+        report: &mut BookCheckReport,
+        claims: &mut Vec<BookClaim<'s>>,
     ) {
         for directive in directives(text) {
             let line = directive.line;
-            let rows = words(directive.args).into_iter().filter(|_| directive.word == "satir");
-            let rows = rows.filter_map(|id| untaught(&id, (text, line), self));
-            for what in rows.chain(self.wrong(&directive)) {
-                found.faults.push(Fault { file: file.to_owned(), line, what });
+            let rows = split_args(directive.args).into_iter().filter(|_| directive.word == "satir");
+            let rows = rows.filter_map(|id| check_topic_section(&id, (text, line), self));
+            for message in rows.chain(self.check_directive(&directive)) {
+                report.faults.push(BookError { file: file.to_owned(), line, what: message });
             }
             let claim = (directive.word == "iddia").then(|| directive.args.split_once(':'));
             if let Some((name, expectation)) = claim.flatten() {
                 let scenario = scenario_file(name.trim());
-                claims.push(Claim { file, line, scenario, expectation: expectation.trim() });
+                claims.push(BookClaim { file, line, scenario, expectation: expectation.trim() });
             }
         }
     }
 
-    /// Proves the claims, those of one scenario in one run.
-    fn prove(&self, claims: &[Claim<'_>], found: &mut Findings) {
-        let scenarios: BTreeSet<&str> = claims.iter().map(|one| one.scenario.as_str()).collect();
-        let disk = Disk(&self.root);
-        let proven = self.runs.each(scenarios.into_iter().collect(), |scenario: &str| {
-            let ours: Vec<&Claim<'_>> =
-                claims.iter().filter(|one| one.scenario == scenario).collect();
-            let asked: Vec<&str> = ours.iter().map(|one| one.expectation).collect();
-            let proofs = prove_all(scenario, &asked, &disk, self.lang);
-            ours.into_iter().zip(proofs).collect::<Vec<_>>()
+    /// Verifies the claims, with one run per scenario.
+    fn verify_claims(&self, claims: &[BookClaim<'_>], report: &mut BookCheckReport) {
+        let scenarios: BTreeSet<&str> =
+            claims.iter().map(|claim| claim.scenario.as_str()).collect();
+        let disk = ProjectDirectory(&self.root);
+        let verified = self.runs.parallel_map(scenarios.into_iter().collect(), |scenario: &str| {
+            let group: Vec<&BookClaim<'_>> =
+                claims.iter().filter(|claim| claim.scenario == scenario).collect();
+            let expectations: Vec<&str> = group.iter().map(|claim| claim.expectation).collect();
+            let results = verify_claims(scenario, &expectations, &disk, self.lang);
+            group.into_iter().zip(results).collect::<Vec<_>>()
         });
-        for (claim, proof) in proven.into_iter().flatten() {
-            let what = match proof {
-                Proof::Holds => {
-                    found.proven += 1;
+        for (claim, result) in verified.into_iter().flatten() {
+            let message = match result {
+                ClaimResult::Holds => {
+                    report.proven += 1;
                     continue;
                 }
-                Proof::Fails(seen) => format!("iddia doğru değil; olan: {seen}"),
-                Proof::Unreadable(why) => format!("iddia okunamadı: {why}"),
+                ClaimResult::Fails(observed) => format!("iddia doğru değil; olan: {observed}"),
+                ClaimResult::Unreadable(error) => format!("iddia okunamadı: {error}"),
             };
-            found.faults.push(Fault { file: claim.file.to_owned(), line: claim.line, what });
+            report.faults.push(BookError {
+                file: claim.file.to_owned(),
+                line: claim.line,
+                what: message,
+            });
         }
-        found.faults.sort_by(|one, two| (&one.file, one.line).cmp(&(&two.file, two.line)));
+        report.faults.sort_by(|a, b| (&a.file, a.line).cmp(&(&b.file, b.line)));
     }
 
-    fn check_front(&self, chapter: &Chapter, found: &mut Findings) {
+    fn check_front_matter(&self, chapter: &ChapterSource, report: &mut BookCheckReport) {
         let front = &chapter.front;
         // A translation has the structure of its original.
-        let lacks = if front.draft || self.lang != Lang::Tr {
+        let missing = if front.draft || self.lang != Lang::Tr {
             Vec::new()
         } else {
-            unfinished(&chapter.text)
+            structure_problems(&chapter.text)
         };
-        found.finished += usize::from(!front.draft && lacks.is_empty());
-        let mut say = |what: String| {
-            found.faults.push(Fault { file: chapter.file.clone(), line: 1, what });
+        report.finished += usize::from(!front.draft && missing.is_empty());
+        let mut add_error = |message: String| {
+            report.faults.push(BookError { file: chapter.file.clone(), line: 1, what: message });
         };
-        lacks.into_iter().for_each(&mut say);
+        missing.into_iter().for_each(&mut add_error);
         for name in &front.scenarios {
             if !self.root.join(scenario_file(name)).exists() {
-                say(format!("{name} diye bir senaryo yok"));
+                add_error(format!("{name} diye bir senaryo yok"));
             }
         }
         for id in &front.exercises {
             if !self.root.join(format!("scenarios/exercises/{id}/exercise.ron")).exists() {
-                say(format!("{id} diye bir alıştırma yok"));
+                add_error(format!("{id} diye bir alıştırma yok"));
             } else if !chapter.text.contains(&format!("{{{{#alistirma {id}}}}}")) {
-                say(format!("{id} alıştırması sayfada yok"));
+                add_error(format!("{id} alıştırması sayfada yok"));
             }
         }
         let file = format!("{}.md", front.id);
         if file != page_name(&chapter.file) {
-            say(format!("`id` dosyanın adı olmalı: {}", front.id));
+            add_error(format!("`id` dosyanın adı olmalı: {}", front.id));
         }
     }
 
-    /// What is wrong with a directive, if anything.
-    fn wrong(&self, directive: &Directive<'_>) -> Option<String> {
-        let args = words(directive.args);
+    /// Returns an error message if the directive is invalid.
+    fn check_directive(&self, directive: &Directive<'_>) -> Option<String> {
+        let args = split_args(directive.args);
         let first = args.first().map(String::as_str).unwrap_or_default();
         match directive.word {
             "iddia" => (!directive.args.contains(':'))
                 .then(|| "iddia `senaryo: beklenti` biçiminde olmalı".to_owned()),
-            "sayi" => self.no_number(first, directive.body.unwrap_or_default()),
+            "sayi" => self.check_number(first, directive.body.unwrap_or_default()),
             "elle" => (!REASONS.contains(&directive.args)).then(|| {
                 format!("elle yazmanın nedeni şunlardan biri olmalı: {}", REASONS.join(", "))
             }),
             "sahne" | "tahmin" => {
-                let mut all = self.stages.iter().flat_map(|(_, one)| &one.stages);
-                (!all.any(|one| one.id == first))
+                let mut specs = self.stages.iter().flat_map(|(_, chapter)| &chapter.stages);
+                (!specs.any(|spec| spec.id == first))
                     .then(|| format!("{first} sahnesi book/stages içinde yok"))
             }
             "ayar" => {
-                let mut all = self.stages.iter().flat_map(|(_, one)| &one.dials);
-                (!all.any(|one| one.id == first))
+                let mut specs = self.stages.iter().flat_map(|(_, chapter)| &chapter.dials);
+                (!specs.any(|spec| spec.id == first))
                     .then(|| format!("{first} ayarı book/stages içinde yok"))
             }
             "dagilim" => {
-                let mut all = self.stages.iter().flat_map(|(_, one)| &one.distributions);
-                (!all.any(|one| one.id == first))
+                let mut specs = self.stages.iter().flat_map(|(_, chapter)| &chapter.distributions);
+                (!specs.any(|spec| spec.id == first))
                     .then(|| format!("{first} dağılımı book/stages içinde yok"))
             }
             "cizim" => {
-                let mut all = self.stages.iter().flat_map(|(_, one)| &one.drawings);
-                (!all.any(|one| one.id == first))
+                let mut specs = self.stages.iter().flat_map(|(_, chapter)| &chapter.drawings);
+                (!specs.any(|spec| spec.id == first))
                     .then(|| format!("{first} çizimi book/stages içinde yok"))
             }
             "sekil" => {
-                let mut all = self.stages.iter().flat_map(|(_, one)| &one.figures);
-                (!all.any(|one| one.id == first))
+                let mut specs = self.stages.iter().flat_map(|(_, chapter)| &chapter.figures);
+                (!specs.any(|spec| spec.id == first))
                     .then(|| FigureError::Unknown.fill(self.lang, &[("name", first)]))
             }
-            "an" => self.no_moment(first, args.get(1).map_or("", String::as_str)),
+            "an" => self.check_bookmark(first, args.get(1).map_or("", String::as_str)),
             "duzeltme" | "duzeltmeler" => {
-                let is_known = |id: &&String| self.corrections.iter().any(|one| one.id == **id);
+                let is_known =
+                    |id: &&String| self.corrections.iter().any(|correction| correction.id == **id);
                 let unknown = args.iter().find(|id| !is_known(id));
                 unknown.map(|id| format!("{id} düzeltmesi {CORRECTIONS_FILE} içinde yok"))
             }
-            "sinama" => (!self.questions.iter().any(|one| one.id == first))
+            "sinama" => (!self.questions.iter().any(|quiz| quiz.id == first))
                 .then(|| format!("{first} sorusu book/quizzes içinde yok")),
             "alistirma" => {
                 let name = if self.lang == Lang::En { "text.en.md" } else { "exercise.ron" };
@@ -420,44 +439,44 @@ impl Shelf {
         }
     }
 
-    /// What is wrong with the moment that a directive names.
-    fn no_moment(&self, scenario: &str, moment: &str) -> Option<String> {
+    /// Returns an error message if `moment` is neither a time nor a bookmark of the scenario.
+    fn check_bookmark(&self, scenario: &str, moment: &str) -> Option<String> {
         let file = self.root.join(scenario_file(scenario));
         let text = std::fs::read_to_string(file).unwrap_or_default();
-        let known = text.contains(&format!("name: \"{moment}\""));
+        let is_bookmark = text.contains(&format!("name: \"{moment}\""));
         let is_time = moment.starts_with(|digit: char| digit.is_ascii_digit());
-        (!known && !is_time)
+        (!is_bookmark && !is_time)
             .then(|| format!("{scenario} senaryosunda `{moment}` diye bir yer imi yok"))
     }
 
-    /// What is wrong with a number of the prose.
-    fn no_number(&self, name: &str, written: &str) -> Option<String> {
-        let has = |(_, file): &(String, Stages)| {
-            file.numbers.iter().any(|one| one.name == name)
-                || file.inputs.iter().any(|one| one.name == name)
+    /// Returns an error message if the number is undefined or differs too much from its run.
+    fn check_number(&self, name: &str, text: &str) -> Option<String> {
+        let has = |(_, file): &(String, ChapterSpec)| {
+            file.numbers.iter().any(|spec| spec.name == name)
+                || file.inputs.iter().any(|spec| spec.name == name)
         };
         if !self.stages.iter().any(has) {
             return Some(format!("{name} sayısı book/stages içinde yok"));
         }
-        self.played.phrase(name, written)?.err()
+        self.played.phrase(name, text)?.err()
     }
 }
 
-/// The file of a scenario, for its short name.
+/// The path of the scenario with this short name.
 #[must_use]
 pub fn scenario_file(name: &str) -> String {
     format!("scenarios/{name}.ron")
 }
 
-/// The name of a file without its folder, which the editions share.
+/// The file name without its directory, which is the same in all editions.
 pub(crate) fn page_name(file: &str) -> &str {
     file.rsplit('/').next().unwrap_or(file)
 }
 
-pub(super) fn names(folder: &Path, ending: &str) -> Vec<String> {
+pub(super) fn list_files(folder: &Path, extension: &str) -> Vec<String> {
     let entries = std::fs::read_dir(folder).into_iter().flatten().flatten();
     let mut names: Vec<String> = entries
-        .filter(|entry| entry.path().extension().is_some_and(|found| found == ending))
+        .filter(|entry| entry.path().extension().is_some_and(|actual| actual == extension))
         .map(|entry| entry.file_name().to_string_lossy().into_owned())
         .collect();
     names.sort();

@@ -1,6 +1,6 @@
 //! Draws a static picture of one point in time of a run, in the page's own fonts and colours.
 //!
-//! It is HTML, so it follows the width of a phone and is its own text for a screen reader.
+//! The picture is HTML, so it adapts to narrow screens and needs no alternative text.
 
 use std::fmt::Write as _;
 
@@ -17,139 +17,159 @@ use crate::scenario::scalar_types::Duration;
 use crate::texts::book_pages::Page;
 use crate::texts::{Key as _, Lang};
 
-use super::dashboard_view_tables::{View, tables};
+use super::dashboard_view_tables::{ViewTableSpec, render_tables};
 use super::directive_expansion::escape;
-use super::interactive_widgets::figure;
-use super::scenario_measurements::{begin, eventually, moment};
-use super::sequence_diagram::{Talk, drawn, talk};
+use super::interactive_widgets::open_figure;
+use super::scenario_measurements::{eventually, start_run, to_sim_time};
+use super::sequence_diagram::{SequenceDiagramSpec, find_message_times, render_diagram};
 
-/// A picture of one moment.
+#[doc(hidden)]
+pub use crate::aliases::static_cluster_picture::*;
+
+/// A static picture of one point in time.
 #[derive(Clone, Debug, PartialEq, Deserialize)]
-pub struct Drawing {
-    /// Its name in `{{#cizim …}}`.
+#[serde(rename = "Drawing")]
+pub struct DrawingSpec {
+    /// The id used in `{{#cizim …}}`.
     pub id: String,
-    /// What to see.
+    /// The figure's caption.
     pub title: String,
     /// The scenario.
     pub run: String,
-    /// The moment: a time, or the name of a bookmark.
+    /// A time or the name of a bookmark.
     pub at: String,
-    /// What is drawn.
-    pub shows: Drawn,
-    /// What the text beside it speaks of: without these words in the picture the build fails.
+    /// The content of the drawing.
+    pub shows: DrawingKind,
+    /// Strings that the surrounding text relies on. The build fails if the picture lacks one.
     pub says: Vec<String>,
 }
 
-/// What a picture can show.
+/// The content of a drawing.
 #[derive(Clone, Debug, PartialEq, Deserialize)]
 #[serde(rename_all = "snake_case")]
-pub enum Drawn {
-    /// Machines with what runs on them.
-    Machines(Machines),
-    /// Who said what to whom, up to the moment.
-    Talk(Talk),
-    /// etcd's keys that begin like one of these.
+#[serde(rename = "Drawn")]
+pub enum DrawingKind {
+    /// Machines with their pods and processes.
+    Machines(MachineSelection),
+    /// A sequence diagram of the messages up to the given time.
+    Talk(SequenceDiagramSpec),
+    /// The etcd keys with any of these prefixes.
     Keys(Vec<String>),
     /// Tables of a view of the dashboard.
-    View(View),
+    View(ViewTableSpec),
 }
 
-/// Machines with what runs on them.
+/// Selects the machines to draw.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Deserialize)]
 #[serde(default)]
-pub struct Machines {
-    /// Which. Default: the workers.
+#[serde(rename = "Machines")]
+pub struct MachineSelection {
+    /// The machine names. Default: all workers.
     pub named: Vec<String>,
-    /// With Kubernetes' own processes.
+    /// Whether to include the Kubernetes components.
     pub processes: bool,
 }
 
-/// Where `kubectl get` has the status of a pod, and of a node.
-const STATUS: (usize, usize) = (2, 1);
+/// The index of the STATUS column in `kubectl get` for pods and for nodes.
+const STATUS_COLUMNS: (usize, usize) = (2, 1);
 
 /// The picture as HTML.
 ///
-/// Errors: the run cannot begin, the moment never comes, or it does not show what it is said to.
-pub fn draw(plan: Plan, drawing: &Drawing) -> Result<String, String> {
-    picture(plan, drawing, false).map(|picture| framed(Lang::Tr, drawing, &picture))
+/// Errors: the run cannot start, the time is never reached, or an expected string is missing.
+pub fn draw(plan: Plan, drawing: &DrawingSpec) -> Result<String, String> {
+    record_drawing(plan, drawing, false).map(|picture| render_figure(Lang::Tr, drawing, &picture))
 }
 
-/// What a run gave for a drawing.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(super) enum Picture {
-    /// In Turkish and in English.
+pub(super) enum RecordedDrawing {
+    /// The HTML in Turkish and in English.
     Html([String; 2]),
-    /// The moments of the arrows, whose words are the author's.
+    /// The delivery times of a sequence diagram's messages.
     Arrows(Vec<SimTime>),
 }
 
-/// Plays a drawing. A table of the dashboard needs a run for each language.
-pub(super) fn picture(
+/// Runs the scenario of a drawing. A dashboard table needs one run per language.
+pub(super) fn record_drawing(
     plan: Plan,
-    drawing: &Drawing,
+    drawing: &DrawingSpec,
     with_english: bool,
-) -> Result<Picture, String> {
-    let Drawing { id, at, shows, says, .. } = drawing;
-    let wrong = |why: String| format!("`{id}` çizimi: {why}");
-    let until = moment_of(&plan, at).map_err(wrong)?;
-    let played = |plan: Plan, show: &dyn Fn(&Run, Lang) -> String| {
-        let mut run = begin(plan, Vec::new())?;
+) -> Result<RecordedDrawing, String> {
+    let DrawingSpec { id, at, shows, says: expected, .. } = drawing;
+    let with_context = |error: String| format!("`{id}` çizimi: {error}");
+    let until = resolve_time(&plan, at).map_err(with_context)?;
+    let render_with = |plan: Plan, show: &dyn Fn(&Run, Lang) -> String| {
+        let mut run = start_run(plan, Vec::new())?;
         run.play_until(until);
-        Ok(Picture::Html([Lang::Tr, Lang::En].map(|lang| show(&run, lang))))
+        Ok(RecordedDrawing::Html([Lang::Tr, Lang::En].map(|lang| show(&run, lang))))
     };
     let picture = match shows {
-        Drawn::Machines(which) => played(plan, &|run, lang| machines(run, which, lang)),
-        Drawn::Keys(prefixes) => played(plan, &|run, lang| keys(run, prefixes, lang)),
-        Drawn::Talk(which) => {
-            begin(plan, Vec::new()).and_then(|run| talk(run, which, until)).map(Picture::Arrows)
+        DrawingKind::Machines(spec) => {
+            render_with(plan, &|run, lang| render_machines(run, spec, lang))
         }
-        Drawn::View(view) => tables(&plan, at, view, with_english).map(Picture::Html),
+        DrawingKind::Keys(prefixes) => {
+            render_with(plan, &|run, lang| render_etcd_keys(run, prefixes, lang))
+        }
+        DrawingKind::Talk(spec) => start_run(plan, Vec::new())
+            .and_then(|run| find_message_times(run, spec, until))
+            .map(RecordedDrawing::Arrows),
+        DrawingKind::View(view) => {
+            render_tables(&plan, at, view, with_english).map(RecordedDrawing::Html)
+        }
     };
-    let picture = picture.map_err(wrong)?;
-    let html = body(Lang::Tr, drawing, &picture);
-    match says.iter().find(|words| !html.contains(&escape(words))) {
-        Some(lacks) => Err(wrong(format!("“{lacks}” görünmüyor"))),
+    let picture = picture.map_err(with_context)?;
+    let html = render_body(Lang::Tr, drawing, &picture);
+    match expected.iter().find(|text| !html.contains(&escape(text))) {
+        Some(missing) => Err(with_context(format!("“{missing}” görünmüyor"))),
         None => Ok(picture),
     }
 }
 
-fn body(lang: Lang, drawing: &Drawing, picture: &Picture) -> String {
+fn render_body(lang: Lang, drawing: &DrawingSpec, picture: &RecordedDrawing) -> String {
     match (picture, &drawing.shows) {
-        (Picture::Html([turkish, english]), _) => {
+        (RecordedDrawing::Html([turkish, english]), _) => {
             if lang == Lang::En { english } else { turkish }.clone()
         }
-        (Picture::Arrows(moments), Drawn::Talk(talk)) => drawn(lang, talk, moments),
-        (Picture::Arrows(_), _) => String::new(),
+        (RecordedDrawing::Arrows(times), DrawingKind::Talk(diagram)) => {
+            render_diagram(lang, diagram, times)
+        }
+        (RecordedDrawing::Arrows(_), _) => String::new(),
     }
 }
 
-/// A bookmark as a language calls it.
+/// The localized name of a bookmark.
 pub(super) fn bookmark_name(lang: Lang, name: &str) -> String {
     let english = (lang == Lang::En).then(|| bookmark_names().get(name).cloned());
     english.flatten().unwrap_or_else(|| name.to_owned())
 }
 
-/// The figure of a drawing whose words are in `lang`.
-pub(super) fn framed(lang: Lang, drawing: &Drawing, picture: &Picture) -> String {
+/// Renders a drawing as a figure. The drawing's texts must be in `lang`.
+pub(super) fn render_figure(
+    lang: Lang,
+    drawing: &DrawingSpec,
+    picture: &RecordedDrawing,
+) -> String {
     let at = bookmark_name(lang, &drawing.at);
     let at = if at.contains(' ') { format!("\"{at}\"") } else { at };
     format!(
         "{}{}\n<p class=\"kaynak\">{}</p></figure>\n\n",
-        figure(("cizim", &drawing.id), "", &drawing.title),
-        body(lang, drawing, picture),
+        open_figure(("cizim", &drawing.id), "", &drawing.title),
+        render_body(lang, drawing, picture),
         Page::OpenIt.fill(lang, &[("args", escape(&format!("{} --at {at}", drawing.run)))])
     )
 }
 
-/// A time, or when a bookmark is reached.
-fn moment_of(plan: &Plan, at: &str) -> Result<SimTime, String> {
-    let Some(number) = plan.bookmarks.iter().position(|one| one.name.value == at) else {
-        return at.parse().map(moment).map_err(|_| format!("`{at}` ne bir an ne de bir yer imi"));
+/// Resolves a time literal or a bookmark name.
+fn resolve_time(plan: &Plan, at: &str) -> Result<SimTime, String> {
+    let Some(number) = plan.bookmarks.iter().position(|bookmark| bookmark.name.value == at) else {
+        return at
+            .parse()
+            .map(to_sim_time)
+            .map_err(|_| format!("`{at}` ne bir an ne de bir yer imi"));
     };
-    // Bookmarks that wait for something are looked at when an expectation is.
+    // Conditional bookmarks are evaluated only when an expectation is.
     let first = plan.bookmarks[number].first.iter();
     let first = first.map(|first| eventually(&first.value, Duration::default())).collect();
-    let mut run = begin(plan.clone(), first)?;
+    let mut run = start_run(plan.clone(), first)?;
     while !run.is_over() && !run.bookmarks().contains_key(&number) {
         run.play_until(run.now() + Span::secs(5));
     }
@@ -158,12 +178,12 @@ fn moment_of(plan: &Plan, at: &str) -> Result<SimTime, String> {
     reached.ok_or_else(|| format!("`{at}` anı hiç gelmedi"))
 }
 
-fn machines(run: &Run, which: &Machines, lang: Lang) -> String {
+fn render_machines(run: &Run, spec: &MachineSelection, lang: Lang) -> String {
     let directory = run.sim().world().directory();
-    let has = |machine: &Machine, is: fn(Role) -> bool| {
-        machine.slots.iter().any(|slot| directory.role(*slot).is_some_and(is))
+    let has = |machine: &Machine, predicate: fn(Role) -> bool| {
+        machine.slots.iter().any(|slot| directory.role(*slot).is_some_and(predicate))
     };
-    let is_meant = |machine: &&Machine| match which.named.as_slice() {
+    let is_selected = |machine: &&Machine| match spec.named.as_slice() {
         [] => {
             has(machine, |role| matches!(role, Role::Runtime(_)))
                 && !has(machine, |role| matches!(role, Role::ApiServer(_)))
@@ -171,23 +191,25 @@ fn machines(run: &Run, which: &Machines, lang: Lang) -> String {
         named => named.iter().any(|name| machine.name == name.as_str()),
     };
     let mut out = String::from("<div class=\"makineler\">");
-    for machine in directory.machines().iter().filter(is_meant) {
+    for machine in directory.machines().iter().filter(is_selected) {
         let name = machine.name.as_str();
-        let node =
-            run.seen().and_then(|seen| seen.model.get(Kind::Node, &ObjectKey::new("", name)));
-        let known = node.map(|node| status(node, STATUS.1)).unwrap_or_default();
+        let node = run
+            .seen()
+            .and_then(|observation| observation.model.get(Kind::Node, &ObjectKey::new("", name)));
+        let reported = node.map(|node| status_cell(node, STATUS_COLUMNS.1)).unwrap_or_default();
         let is_off = machine.slots.iter().all(|slot| run.sim().state(*slot) == ActorState::Crashed);
-        let truth =
+        let power_state =
             if is_off { format!(" · {}", Page::MachineOff.text(lang)) } else { String::new() };
-        let mut items = programs(run, name, lang);
-        if which.processes {
-            items.extend(machine.slots.iter().filter_map(|slot| process(run, *slot, lang)));
+        let mut items = render_pods(run, name, lang);
+        if spec.processes {
+            items.extend(machine.slots.iter().filter_map(|slot| render_process(run, *slot, lang)));
         }
         let list = if items.is_empty() { items } else { format!("<ul>{items}</ul>") };
         // Writing to a String cannot fail.
-        let _ = write!(out, "<div><p><b>{}</b> {known}{truth}</p>{list}</div>", escape(name));
+        let _ =
+            write!(out, "<div><p><b>{}</b> {reported}{power_state}</p>{list}</div>", escape(name));
     }
-    let waiting = programs(run, "", lang);
+    let waiting = render_pods(run, "", lang);
     if !waiting.is_empty() {
         let _ =
             write!(out, "<div><p><b>{}</b></p><ul>{waiting}</ul></div>", Page::NoNode.text(lang));
@@ -195,37 +217,39 @@ fn machines(run: &Run, which: &Machines, lang: Lang) -> String {
     out + "</div>"
 }
 
-fn status(object: &Object, column: usize) -> String {
+fn status_cell(object: &Object, column: usize) -> String {
     escape(object.cells(Time::default()).get(column).map_or("", String::as_str))
 }
 
-/// The pods of a node as Kubernetes knows them; before Kubernetes, the containers of a machine.
-fn programs(run: &Run, node: &str, lang: Lang) -> String {
+/// Lists a node's pods, or a machine's containers in a scenario without Kubernetes.
+fn render_pods(run: &Run, node: &str, lang: Lang) -> String {
     let (runs, stopped) = (Page::Runs.text(lang), Page::Stopped.text(lang));
-    let item = |name: &str, word: &str| {
-        let tone = match word {
-            _ if word == "Running" || word == runs => "iyi",
+    let item = |name: &str, state: &str| {
+        let tone = match state {
+            _ if state == "Running" || state == runs => "iyi",
             "Pending" | "ContainerCreating" => "bekler",
             "Terminating" => "bos",
             _ => "kotu",
         };
-        format!("<li class=\"{tone}\">{} <i>{word}</i></li>", escape(name))
+        format!("<li class=\"{tone}\">{} <i>{state}</i></li>", escape(name))
     };
-    if let Some(by_hand) = &run.plan().by_hand {
+    if let Some(manual) = &run.plan().by_hand {
         let down = aboard(run, node).down;
-        let own = by_hand.containers.iter().filter(|own| own.machine == node);
-        let word = |name| if down.contains(name) { stopped } else { runs };
-        return own.map(|own| item(&own.name, word(&own.name))).collect();
+        let containers = manual.containers.iter().filter(|container| container.machine == node);
+        let state = |name| if down.contains(name) { stopped } else { runs };
+        return containers.map(|container| item(&container.name, state(&container.name))).collect();
     }
-    let is_here = |object: &&Object| {
+    let is_on_node = |object: &&Object| {
         object.as_kind::<Pod>().is_some_and(|pod| pod.spec.node_name == node && !is_of_system(pod))
     };
-    let pods = run.seen().into_iter().flat_map(|seen| seen.model.all(Kind::Pod));
-    pods.filter(is_here).map(|pod| item(&pod.meta().name, &status(pod, STATUS.0))).collect()
+    let pods = run.seen().into_iter().flat_map(|observation| observation.model.all(Kind::Pod));
+    pods.filter(is_on_node)
+        .map(|pod| item(&pod.meta().name, &status_cell(pod, STATUS_COLUMNS.0)))
+        .collect()
 }
 
-/// A process of Kubernetes, by the name that the book has for it.
-fn process(run: &Run, slot: Slot, lang: Lang) -> Option<String> {
+/// Renders a Kubernetes component under the name that the book uses.
+fn render_process(run: &Run, slot: Slot, lang: Lang) -> Option<String> {
     let name = match run.sim().world().directory().role(slot)? {
         Role::ApiServer(_) => Page::ApiServer.text(lang),
         Role::Etcd(_) => "etcd",
@@ -250,7 +274,7 @@ fn process(run: &Run, slot: Slot, lang: Lang) -> Option<String> {
     Some(format!("<li class=\"surec\">{name}{state}</li>"))
 }
 
-fn keys(run: &Run, prefixes: &[String], lang: Lang) -> String {
+fn render_etcd_keys(run: &Run, prefixes: &[String], lang: Lang) -> String {
     let mut out = format!(
         "<table><thead><tr><th scope=\"col\">{}</th><th scope=\"col\">{}</th></tr></thead><tbody>",
         Page::EtcdKey.text(lang),

@@ -9,26 +9,36 @@ use crate::scenario::{Overrides, load};
 use crate::texts::Key as _;
 use crate::texts::book_pages::Check;
 
-use super::directive_parser::{directives, words};
-use super::search::read;
-use super::source_loader::{Shelf, scenario_file};
+use super::directive_parser::{directives, split_args};
+use super::search::visible_text;
+use super::source_loader::{BookSources, scenario_file};
 
-/// How many rows the tables of the course have: A names what the notes name, B what they get
-/// wrong.
+#[doc(hidden)]
+pub use crate::aliases::topic_coverage::*;
+
+/// The number of rows in the course's tables: A lists the topics of the notes, B their mistakes.
 pub const ROWS: [(char, u32); 2] = [('A', 163), ('B', 80)];
 
-/// The rows that a page carries, each with its line: of A those at its headings, of B its corrections.
+/// The rows that a page covers, with their lines: A rows from its headings, B rows from its corrections.
 #[must_use]
-pub fn carried(text: &str) -> Vec<(usize, String)> {
-    let carriers = directives(text).filter(|one| matches!(one.word, "satir" | "duzeltme"));
-    carriers.flat_map(|one| words(one.args).into_iter().map(move |id| (one.line, id))).collect()
+pub fn covered_topics(text: &str) -> Vec<(usize, String)> {
+    let markers =
+        directives(text).filter(|directive| matches!(directive.word, "satir" | "duzeltme"));
+    markers
+        .flat_map(|directive| {
+            split_args(directive.args).into_iter().map(move |id| (directive.line, id))
+        })
+        .collect()
 }
 
-/// What is wrong with a row of A that is carried in this line of a page: the line is no heading, or
-/// its section does not say what `rows.ron` quotes of it.
+/// Checks that an A row is marked on a heading whose section contains the quote from `rows.ron`.
 #[must_use]
-pub fn untaught(id: &str, (text, line): (&str, usize), shelf: &Shelf) -> Option<String> {
-    let Some(row) = shelf.rows.iter().find(|row| row.id == id) else {
+pub fn check_topic_section(
+    id: &str,
+    (text, line): (&str, usize),
+    book: &BookSources,
+) -> Option<String> {
+    let Some(row) = book.rows.iter().find(|row| row.id == id) else {
         return Some(format!("{id} diye bir satır yok"));
     };
     let mut lines = text.lines().skip(line.saturating_sub(1));
@@ -36,26 +46,27 @@ pub fn untaught(id: &str, (text, line): (&str, usize), shelf: &Shelf) -> Option<
         return Some(format!("{id} bir başlıkta durmalı"));
     }
     let section: Vec<&str> = lines.take_while(|line| !line.starts_with("## ")).collect();
-    let section = read(&section.join("\n"), shelf);
+    let section = visible_text(&section.join("\n"), book);
     let section = section.split_whitespace().collect::<Vec<_>>().join(" ");
     (row.says.is_empty() || !section.contains(&row.says))
-        .then(|| Check::Untaught.fill(shelf.lang, &[("id", id), ("says", &row.says)]))
+        .then(|| Check::Untaught.fill(book.lang, &[("id", id), ("says", &row.says)]))
 }
 
-/// What is wrong with the table of the runs, by row: rows that are missing or stand twice, scenarios
-/// that cannot be read, expectations that they do not have.
+/// Checks the topic table for missing or duplicate rows, unreadable scenarios and unknown expectations.
+/// Returns the errors by row.
 ///
-/// Nothing is played: `tests/scenarios/main.rs` holds every scenario to all that it expects, and writes
-/// `tests/rows.md` from that.
+/// No scenario is run here: `tests/scenarios/main.rs` checks all their expectations and writes
+/// `tests/rows.md`.
 #[must_use]
-pub fn unshown(rows: &[Row], sources: &dyn Sources) -> Vec<(String, String)> {
-    let mut open: BTreeSet<String> = (1..=ROWS[0].1).map(|number| format!("A{number}")).collect();
+pub fn check_topic_runs(rows: &[Row], sources: &dyn Sources) -> Vec<(String, String)> {
+    let mut remaining: BTreeSet<String> =
+        (1..=ROWS[0].1).map(|number| format!("A{number}")).collect();
     let mut expected: BTreeMap<&str, Vec<String>> = BTreeMap::new();
-    let mut wrong = Vec::new();
+    let mut errors = Vec::new();
     for row in rows {
-        let mut say = |what: String| wrong.push((row.id.clone(), what));
-        if !open.remove(&row.id) {
-            say(format!("{} diye bir satır yok ya da iki kez yazılmış", row.id));
+        let mut add_error = |message: String| errors.push((row.id.clone(), message));
+        if !remaining.remove(&row.id) {
+            add_error(format!("{} diye bir satır yok ya da iki kez yazılmış", row.id));
         }
         if row.scenario.is_empty() {
             continue;
@@ -63,28 +74,28 @@ pub fn unshown(rows: &[Row], sources: &dyn Sources) -> Vec<(String, String)> {
         let notes = expected.entry(&row.scenario).or_insert_with(|| {
             let plan = load(&[&scenario_file(&row.scenario)], &Overrides::default(), sources).value;
             let expect = plan.map(|plan| plan.expect).unwrap_or_default();
-            expect.iter().map(|one| one.value.note().to_owned()).collect()
+            expect.iter().map(|check| check.value.note().to_owned()).collect()
         });
         if row.shows.is_empty() || !notes.contains(&row.shows) {
             let Row { id, scenario, shows, .. } = row;
-            say(format!("{id}: {scenario} senaryosunun “{shows}” diye bir beklentisi yok"));
+            add_error(format!("{id}: {scenario} senaryosunun “{shows}” diye bir beklentisi yok"));
         }
     }
     let missing = |id: String| (id.clone(), format!("{id} satırı eksik"));
-    wrong.extend(open.into_iter().map(missing));
-    wrong
+    errors.extend(remaining.into_iter().map(missing));
+    errors
 }
 
-/// Rows that no page carries; a correction must stand in a chapter.
+/// The rows that no page covers. A correction counts only in a chapter.
 #[must_use]
-pub fn uncovered(shelf: &Shelf) -> Vec<String> {
-    let chapters = shelf.chapters.iter().flat_map(|chapter| carried(&chapter.text));
-    let others = shelf.appendices.iter().flat_map(|page| carried(&page.text));
+pub fn uncovered(book: &BookSources) -> Vec<String> {
+    let chapters = book.chapters.iter().flat_map(|chapter| covered_topics(&chapter.text));
+    let others = book.appendices.iter().flat_map(|page| covered_topics(&page.text));
     let others = others.filter(|(_, id)| id.starts_with(ROWS[0].0));
-    let named: BTreeSet<String> = chapters.chain(others).map(|(_, id)| id).collect();
-    let all =
-        ROWS.iter().flat_map(|(letter, count)| (1..=*count).map(move |n| format!("{letter}{n}")));
-    all.filter(|row| !named.contains(row)).collect()
+    let covered: BTreeSet<String> = chapters.chain(others).map(|(_, id)| id).collect();
+    let topics =
+        ROWS.iter().flat_map(|(prefix, count)| (1..=*count).map(move |n| format!("{prefix}{n}")));
+    topics.filter(|row| !covered.contains(row)).collect()
 }
 
 #[cfg(test)]
@@ -103,28 +114,33 @@ mod tests {
     }
 
     #[test]
-    fn a_row_counts_at_a_heading_whose_text_teaches_it() {
+    fn topic_counts_only_under_a_heading_that_teaches_it() {
         let text = "## Düğüm {{#satir A1}}\nDüğüm bir\nmakinedir. {{#satir A1}}\n## Pod {{#satir A2 A999}}\n\
                     {{#duzeltme B80}}\n## Küme\nbir makinedir";
         let page = Appendix { file: "x.md".to_owned(), text: text.to_owned() };
         let rows = vec![row("A1", "", ""), row("A2", "", "")];
-        let shelf = Shelf { rows, appendices: vec![page], ..Shelf::default() };
-        let taught = |(line, id): &(usize, String)| untaught(id, (text, *line), &shelf).is_none();
-        let taught: Vec<bool> = carried(text).iter().take(4).map(taught).collect();
+        let book = BookSources { rows, appendices: vec![page], ..BookSources::default() };
+        let taught =
+            |(line, id): &(usize, String)| check_topic_section(id, (text, *line), &book).is_none();
+        let taught: Vec<bool> = covered_topics(text).iter().take(4).map(taught).collect();
         assert_eq!(taught, [true, false, false, false]);
-        assert_eq!(uncovered(&shelf).len(), 161 + 80);
+        assert_eq!(uncovered(&book).len(), 161 + 80);
     }
 
     #[test]
-    fn a_row_without_its_run_is_found() {
+    fn topic_without_a_matching_run_is_reported() {
         let rows = [
             row("A1", "first-pod", "Pod yirmi saniyede hazır olur"),
             row("A2", "first-pod", "Pod hiç hazır olmaz"),
             row("A2", "no-such-scenario", "Pod yirmi saniyede hazır olur"),
             row("A4", "", ""),
         ];
-        let wrong = unshown(&rows, &crate::course::embedded_assets::Shelf);
-        let of = |id: &str| wrong.iter().filter(|(row, _)| row == id).count();
-        assert_eq!([of("A1"), of("A2"), of("A3"), of("A4")], [0, 3, 1, 0], "{wrong:?}");
+        let errors = check_topic_runs(&rows, &crate::course::embedded_assets::Shelf);
+        let count = |id: &str| errors.iter().filter(|(row, _)| row == id).count();
+        assert_eq!(
+            [count("A1"), count("A2"), count("A3"), count("A4")],
+            [0, 3, 1, 0],
+            "{errors:?}"
+        );
     }
 }

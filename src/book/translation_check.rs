@@ -1,4 +1,4 @@
-//! Holds each English page against its Turkish twin, and finds Turkish that is left on it.
+//! Compares each English page with its Turkish original, and finds untranslated words.
 
 use std::collections::BTreeSet;
 
@@ -7,97 +7,109 @@ use crate::scenario::syntax_tree::Node;
 use crate::texts::book_pages::Check;
 use crate::texts::{Key as _, Lang};
 
-use super::Fault;
-use super::directive_expansion::{expand, page, with_places};
+use super::BookError;
+use super::directive_expansion::{add_glossary_anchors, expand, render_chapter};
 use super::directive_parser::{Directive, directives};
-use super::interactive_widgets::{asked, marked};
-use super::listings::{self, Problem};
-use super::manifest_check::documents;
-use super::source_loader::{Shelf, page_name, scenario_file};
+use super::interactive_widgets::{correct_answers, parse_prediction};
+use super::listings::{self, PageProblem};
+use super::manifest_check::parse_documents;
+use super::source_loader::{BookSources, page_name, scenario_file};
 
-/// Frequent Turkish words that have no Turkish letter and are no English words.
+/// Common Turkish words that have no Turkish-specific letter and are not English words.
 const TURKISH_WORDS: &str = "ama bir bu daha dakika gibi hangi hem iki ile kadar konteyner makine neden \
                              olan olarak olur podlar podu saniye sonra ve veya yeni yok zaman";
-/// Names that stay as they are.
-const NAMES: [&str; 2] = ["Ayşe", "İstanbul"];
+/// Names that are not translated.
+const PROPER_NAMES: [&str; 2] = ["Ayşe", "İstanbul"];
 
-impl Shelf {
-    /// What differs between this English edition and the Turkish.
-    pub(super) fn hold_against(&self, turkish: &Shelf) -> Vec<Fault> {
-        let mut faults = Vec::new();
+impl BookSources {
+    /// Reports the differences between this English edition and the Turkish one.
+    pub(super) fn compare_with_original(&self, turkish: &BookSources) -> Vec<BookError> {
+        let mut errors = Vec::new();
         for (file, _) in turkish.pages().filter(|_| self.has_english_edition()) {
-            let own = format!("book/src/en/{}", page_name(file));
+            let path = format!("book/src/en/{}", page_name(file));
             let summary = std::fs::read_to_string(self.root.join("book/src/en/SUMMARY.md"));
-            let is_listed = summary.is_ok_and(|it| it.contains(&format!("({})", page_name(file))));
-            if !self.root.join(&own).is_file() || !is_listed {
+            let is_listed =
+                summary.is_ok_and(|text| text.contains(&format!("({})", page_name(file))));
+            if !self.root.join(&path).is_file() || !is_listed {
                 let file = if is_listed { file.to_owned() } else { format!("SUMMARY.md: {file}") };
-                faults.push(Fault::at(&own, (1, say(Check::NoTranslation, "file", &file))));
+                errors.push(BookError::at(
+                    &path,
+                    (1, english_message(Check::NoTranslation, "file", &file)),
+                ));
             }
         }
         for (file, text) in self.pages().filter(|(file, _)| self.is_selected(file)) {
-            let twin = turkish.pages().find(|(other, _)| page_name(other) == page_name(file));
-            let mut problems = match twin {
-                Some(twin) => differences(text, twin),
+            let original = turkish.pages().find(|(other, _)| page_name(other) == page_name(file));
+            let mut problems = match original {
+                Some(original) => differences(text, original),
                 None => vec![(1, Check::NoOriginal.text(Lang::En).to_owned())],
             };
-            if twin.is_some_and(|(twin, _)| front(self, file) != front(turkish, twin)) {
+            if original.is_some_and(|(original, _)| {
+                untitled_front_matter(self, file) != untitled_front_matter(turkish, original)
+            }) {
                 problems.push((1, Check::OtherFrontMatter.text(Lang::En).to_owned()));
             }
-            problems.extend(self.turkish_left(file, text));
-            faults.extend(problems.into_iter().map(|problem| Fault::at(file, problem)));
+            problems.extend(self.find_untranslated_words(file, text));
+            errors.extend(problems.into_iter().map(|problem| BookError::at(file, problem)));
         }
-        faults
+        errors
     }
 
-    /// Turkish words on the expanded page, at the line of the source that has them; else at line 1.
-    fn turkish_left(&self, file: &str, text: &str) -> Vec<Problem> {
-        let chapter = self.chapters.iter().find(|one| one.file == file);
-        let expanded = chapter.map_or_else(|| expand(text, file, self), |one| page(one, self));
-        let expanded = if file.ends_with("sozluk.md") { with_places(&expanded) } else { expanded };
+    /// Reports the Turkish words on the expanded page at their source line, or at line 1 if they are not in
+    /// the source.
+    fn find_untranslated_words(&self, file: &str, text: &str) -> Vec<PageProblem> {
+        let chapter = self.chapters.iter().find(|chapter| chapter.file == file);
+        let expanded = chapter
+            .map_or_else(|| expand(text, file, self), |chapter| render_chapter(chapter, self));
+        let expanded =
+            if file.ends_with("sozluk.md") { add_glossary_anchors(&expanded) } else { expanded };
         // A figure may show the names of a scenario's objects and clients.
-        let scenarios = chapter.iter().flat_map(|one| &one.front.scenarios);
+        let scenarios = chapter.iter().flat_map(|chapter| &chapter.front.scenarios);
         let read =
             |name: &String| std::fs::read_to_string(self.root.join(scenario_file(name))).ok();
         let scenarios: String = scenarios.filter_map(read).collect();
-        let prose = visible(&expanded);
-        let words = prose.split(|it: char| !it.is_alphanumeric() && !"-_/".contains(it));
+        let prose = extract_prose(&expanded);
+        let words = prose.split(|ch: char| !ch.is_alphanumeric() && !"-_/".contains(ch));
         let is_name = |word: &str| {
-            NAMES.contains(&word)
+            PROPER_NAMES.contains(&word)
                 || !text.contains(word) && scenarios.contains(&format!("\"{word}\""))
         };
-        let left: BTreeSet<&str> = words.filter(|it| is_turkish(it) && !is_name(it)).collect();
+        let leftovers: BTreeSet<&str> =
+            words.filter(|word| is_turkish(word) && !is_name(word)).collect();
         let line_of = |word: &str| {
-            let has =
-                |line: &str| line.split(|it: char| !it.is_alphanumeric()).any(|it| it == word);
+            let has = |line: &str| {
+                line.split(|ch: char| !ch.is_alphanumeric()).any(|token| token == word)
+            };
             text.lines().position(has).map_or(1, |line| line + 1)
         };
-        let lines: BTreeSet<usize> = left.iter().map(|word| line_of(word)).collect();
+        let lines: BTreeSet<usize> = leftovers.iter().map(|word| line_of(word)).collect();
         let at = |line: usize| {
-            let here: Vec<&str> = left.iter().copied().filter(|it| line_of(it) == line).collect();
-            (line, say(Check::TurkishLeft, "words", &here.join(", ")))
+            let on_line: Vec<&str> =
+                leftovers.iter().copied().filter(|word| line_of(word) == line).collect();
+            (line, english_message(Check::TurkishLeft, "words", &on_line.join(", ")))
         };
         lines.into_iter().map(at).collect()
     }
 }
 
-fn say(text: Check, name: &str, value: &str) -> String {
+fn english_message(text: Check, name: &str, value: &str) -> String {
     text.fill(Lang::En, &[(name, value)])
 }
 
-/// The front matter without its titles.
-fn front(shelf: &Shelf, file: &str) -> Option<Head> {
-    let chapter = shelf.chapters.iter().find(|one| one.file == file)?;
+fn untitled_front_matter(book: &BookSources, file: &str) -> Option<Head> {
+    let chapter = book.chapters.iter().find(|chapter| chapter.file == file)?;
     Some(Head { title: String::new(), en: String::new(), ..chapter.front.clone() })
 }
 
 fn is_turkish(word: &str) -> bool {
-    word.contains(|it| "çğıöşüÇĞİÖŞÜ".contains(it)) || TURKISH_WORDS.split(' ').any(|it| it == word)
+    word.contains(|ch| "çğıöşüÇĞİÖŞÜ".contains(ch))
+        || TURKISH_WORDS.split(' ').any(|common| common == word)
 }
 
-/// The prose of Markdown with HTML: no tags, code, addresses or what is marked as Turkish. Of a
-/// manifest its annotations count.
-fn visible(markdown: &str) -> String {
-    const HIDDEN: [(&str, &str); 10] = [
+/// Extracts the prose from Markdown with HTML, dropping tags, code, URLs and text marked as Turkish. Manifest
+/// comments are kept.
+fn extract_prose(markdown: &str) -> String {
+    const NON_PROSE: [(&str, &str); 10] = [
         ("```", "```"),
         ("`", "`"),
         ("](", ")"),
@@ -105,78 +117,89 @@ fn visible(markdown: &str) -> String {
         ("<code", "</code>"),
         ("<pre", "</pre>"),
         ("<span lang=\"tr\"", "</span>"),
-        // What a live figure shows comes from the English texts, with the names of its scenario.
+        // A live figure's text comes from the English messages and its scenario's names.
         ("<p class=\"head\"", "</p>"),
         ("<svg", "</svg>"),
         ("<", ">"),
     ];
     let (mut out, mut rest) = (String::new(), markdown);
-    while let Some(letter) = rest.chars().next() {
-        let hidden = HIDDEN.iter().find_map(|(opens, closes)| {
+    while let Some(ch) = rest.chars().next() {
+        let hidden = NON_PROSE.iter().find_map(|(opens, closes)| {
             Some((*opens, rest.strip_prefix(opens)?.split_once(closes)?))
         });
-        let Some((opens, (inside, behind))) = hidden.filter(|_| !rest.starts_with("< ")) else {
-            out.push(letter);
-            rest = &rest[letter.len_utf8()..];
+        let Some((opens, (inside, after))) = hidden.filter(|_| !rest.starts_with("< ")) else {
+            out.push(ch);
+            rest = &rest[ch.len_utf8()..];
             continue;
         };
         if opens == "<pre" {
-            out.extend(inside.split("<i>").skip(1).filter_map(|it| it.split("</i>").next()));
+            out.extend(inside.split("<i>").skip(1).filter_map(|part| part.split("</i>").next()));
         }
         out.push(' ');
-        rest = behind;
+        rest = after;
     }
     out
 }
 
-/// What a translation must keep of a directive; none for what a language words in its own way.
-fn signature(one: &Directive<'_>) -> Option<String> {
-    let body = one.body.unwrap_or_default();
-    let args = one.args.split_whitespace().collect::<Vec<_>>().join(" ");
-    let rest = match one.word {
+/// The part of a directive that a translation must preserve, or `None` if the directive is language-specific.
+fn signature(directive: &Directive<'_>) -> Option<String> {
+    let body = directive.body.unwrap_or_default();
+    let args = directive.args.split_whitespace().collect::<Vec<_>>().join(" ");
+    let rest = match directive.word {
         "elle" | "terim" => return None,
-        "kubectl" => listings::key(one).replace('\n', "; "),
+        "kubectl" => listings::block_key(directive).replace('\n', "; "),
         "manifest" => {
-            let objects: Vec<_> = documents(body).iter().map(Node::json).collect();
+            let objects: Vec<_> = parse_documents(body).iter().map(Node::json).collect();
             format!("{args} {}", serde_json::Value::from(objects))
         }
-        "tahmin" => format!("{args} ({} options, [x] at {:?})", asked(body).1.len(), marked(body)),
+        "tahmin" => format!(
+            "{args} ({} options, [x] at {:?})",
+            parse_prediction(body).1.len(),
+            correct_answers(body)
+        ),
         _ => args,
     };
-    Some(format!("{} {rest}", one.word))
+    Some(format!("{} {rest}", directive.word))
 }
 
 /// The signatures and the headings of a page with their lines; each number only once.
-fn outline(text: &str) -> Vec<Problem> {
-    let mut all: Vec<Problem> =
-        directives(text).filter_map(|one| Some((one.line, signature(&one)?))).collect();
+fn outline(text: &str) -> Vec<PageProblem> {
+    let mut items: Vec<PageProblem> = directives(text)
+        .filter_map(|directive| Some((directive.line, signature(&directive)?)))
+        .collect();
     let headings = (1..).zip(text.lines()).filter(|(_, line)| line.starts_with("## "));
-    all.extend(headings.map(|(line, _)| (line, "## heading".to_owned())));
-    all.sort_by_key(|(line, _)| *line);
-    let mut seen = BTreeSet::new();
-    all.retain(|(_, item)| !item.starts_with("sayi ") || seen.insert(item.clone()));
-    all
+    items.extend(headings.map(|(line, _)| (line, "## heading".to_owned())));
+    items.sort_by_key(|(line, _)| *line);
+    let mut numbers = BTreeSet::new();
+    items.retain(|(_, item)| !item.starts_with("sayi ") || numbers.insert(item.clone()));
+    items
 }
 
-fn differences(english: &str, (file, turkish): (&str, &str)) -> Vec<Problem> {
-    let (ours, theirs) = (outline(english), outline(turkish));
-    let (mut extra, mut problems) = (ours.clone(), Vec::new());
-    for (line, item) in &theirs {
-        if let Some(place) = extra.iter().position(|(_, own)| own == item) {
-            extra.remove(place);
+fn differences(english: &str, (file, turkish): (&str, &str)) -> Vec<PageProblem> {
+    let (translated, original) = (outline(english), outline(turkish));
+    let (mut extra, mut problems) = (translated.clone(), Vec::new());
+    for (line, item) in &original {
+        if let Some(index) = extra.iter().position(|(_, entry)| entry == item) {
+            extra.remove(index);
         } else {
             let args = [("place", &format!("{file}:{line}")), ("item", item)];
             problems.push((1, Check::Lacks.fill(Lang::En, &args)));
         }
     }
-    problems.extend(extra.iter().map(|(line, item)| (*line, say(Check::Extra, "item", item))));
+    problems.extend(
+        extra.iter().map(|(line, item)| (*line, english_message(Check::Extra, "item", item))),
+    );
     if problems.is_empty() {
-        // Within a sentence each language has its own order.
-        let is_block = |it: &&Problem| !it.1.starts_with("sayi ") && !it.1.starts_with("iddia ");
-        let mut pairs = ours.iter().filter(is_block).zip(theirs.iter().filter(is_block));
-        let moved = pairs.find(|(own, other)| own.1 != other.1);
-        problems
-            .extend(moved.map(|(own, other)| (own.0, say(Check::OtherOrder, "item", &other.1))));
+        // Numbers and claims may be reordered, because word order differs between languages.
+        let is_block =
+            |entry: &&PageProblem| !entry.1.starts_with("sayi ") && !entry.1.starts_with("iddia ");
+        let mut pairs = translated.iter().filter(is_block).zip(original.iter().filter(is_block));
+        let moved = pairs.find(|(entry, other)| entry.1 != other.1);
+        problems.extend(
+            moved.map(|(entry, other)| {
+                (entry.0, english_message(Check::OtherOrder, "item", &other.1))
+            }),
+        );
     }
     problems
 }
@@ -186,7 +209,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_twin_may_differ_in_words_and_comments_only() {
+    fn translation_may_differ_only_in_prose_and_comments() {
         let turkish = "## A\n{{#manifest a.yaml}}\nx: 1 # bir\n{{/manifest}}\n{{#sinama 1-1}}";
         let count = |english: &str| differences(english, ("a.md", turkish)).len();
         assert_eq!(count(&turkish.replace("# bir", "# one").replace("## A", "## B")), 0);
@@ -198,9 +221,9 @@ mod tests {
     }
 
     #[test]
-    fn code_is_no_prose_but_an_annotation_is() {
+    fn prose_excludes_code_but_includes_manifest_comments() {
         let prose =
-            visible("a `şef` [b](ş.md) <pre class=\"yaml\"><span>ş</span><i># üç</i></pre>");
-        assert_eq!(prose.split(' ').filter(|it| is_turkish(it)).collect::<Vec<_>>(), ["üç"]);
+            extract_prose("a `şef` [b](ş.md) <pre class=\"yaml\"><span>ş</span><i># üç</i></pre>");
+        assert_eq!(prose.split(' ').filter(|word| is_turkish(word)).collect::<Vec<_>>(), ["üç"]);
     }
 }

@@ -1,5 +1,5 @@
-//! The English of stage files, corrections and rows: `book/stages/en/*.ron`, each a map from a Turkish
-//! string, as it is written, to its translation.
+//! The English translations of figures, corrections and topics. Each `book/stages/en/*.ron` maps Turkish
+//! source strings to English.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -8,80 +8,85 @@ use crate::scenario::diagnostic::Diagnostics;
 use crate::scenario::source::Files;
 use crate::scenario::{Loaded, ron};
 
-use super::chapter_ron_schema::{Shows, Stages};
+use super::chapter_ron_schema::{ChapterSpec, LaneSource};
 use super::directive_parser::directives;
-use super::static_cluster_picture::Drawn;
+use super::static_cluster_picture::DrawingKind;
 
 /// One file of translations.
 #[derive(Clone, Debug, Default)]
-pub(super) struct Overlay {
-    /// The line and the English, by the Turkish.
+pub(super) struct TranslationOverlay {
+    /// The line and translation of each Turkish string.
     pub(super) entries: BTreeMap<String, (usize, String)>,
-    /// The translations alone, each on its line, for the checks of numbers.
+    /// Only the translations, on their original lines, for the number checks.
     pub(super) english: String,
 }
 
-/// Reads a file; an entry whose value is no text or is empty counts as missing.
-pub(super) fn parse(name: &str, text: &str) -> Loaded<Overlay> {
-    let (mut files, mut found) = (Files::new(), Diagnostics::default());
+/// Parses an overlay. An entry whose value is empty or not a string counts as missing.
+pub(super) fn parse(name: &str, text: &str) -> Loaded<TranslationOverlay> {
+    let (mut files, mut diagnostics) = (Files::new(), Diagnostics::default());
     let id = files.add(name, text);
-    let tree = files.get(id).and_then(|file| ron::read(file, id, &mut found));
-    let (mut overlay, mut reached) = (Overlay::default(), 1);
+    let tree = files.get(id).and_then(|file| ron::read(file, id, &mut diagnostics));
+    let (mut overlay, mut last_line) = (TranslationOverlay::default(), 1);
     for entry in tree.iter().flat_map(|tree| tree.entries()) {
-        let Some(english) = entry.value.text().filter(|it| !it.trim().is_empty()) else { continue };
+        let Some(english) = entry.value.text().filter(|text| !text.trim().is_empty()) else {
+            continue;
+        };
         let line = text.get(..entry.value.span.start).unwrap_or_default().matches('\n').count() + 1;
-        overlay.english += &"\n".repeat(line.saturating_sub(reached));
+        overlay.english += &"\n".repeat(line.saturating_sub(last_line));
         overlay.english += &format!("{}; ", english.replace('\n', " "));
-        reached = line;
+        last_line = line;
         overlay.entries.insert(entry.key.clone(), (line, english.to_owned()));
     }
-    Loaded { value: Some(overlay), files, diagnostics: found.into_sorted() }
+    Loaded { value: Some(overlay), files, diagnostics: diagnostics.into_sorted() }
 }
 
-/// Every string of a stage file that a reader sees.
-pub(super) fn sentences(file: &mut Stages) -> Vec<&mut String> {
-    let mut all = Vec::new();
-    for stage in &mut file.stages {
-        all.push(&mut stage.title);
-        for lane in &mut stage.lanes {
-            all.push(&mut lane.name);
-            if let Shows::States(states) = &mut lane.shows {
-                all.extend(states.iter_mut().map(|state| &mut state.say));
+/// Every reader-visible string in a chapter's RON file.
+pub(super) fn translatable_strings(file: &mut ChapterSpec) -> Vec<&mut String> {
+    let mut strings = Vec::new();
+    for animation in &mut file.stages {
+        strings.push(&mut animation.title);
+        for lane in &mut animation.lanes {
+            strings.push(&mut lane.name);
+            if let LaneSource::States(states) = &mut lane.shows {
+                strings.extend(states.iter_mut().map(|state| &mut state.say));
             }
         }
-        all.extend(stage.says.iter_mut().map(|say| &mut say.say));
-        all.push(&mut stage.outcome);
+        strings.extend(animation.says.iter_mut().map(|caption| &mut caption.say));
+        strings.push(&mut animation.outcome);
     }
-    for dial in &mut file.dials {
-        all.push(&mut dial.title);
-        all.extend(dial.shows.iter_mut().map(|number| &mut number.name));
+    for slider in &mut file.dials {
+        strings.push(&mut slider.title);
+        strings.extend(slider.shows.iter_mut().map(|number| &mut number.name));
     }
     for drawing in &mut file.drawings {
-        all.push(&mut drawing.title);
-        if let Drawn::Talk(talk) = &mut drawing.shows {
-            all.extend(talk.between.iter_mut().map(|party| &mut party.name));
-            all.extend(talk.arrows.iter_mut().map(|arrow| &mut arrow.say));
+        strings.push(&mut drawing.title);
+        if let DrawingKind::Talk(diagram) = &mut drawing.shows {
+            strings.extend(diagram.between.iter_mut().map(|party| &mut party.name));
+            strings.extend(diagram.arrows.iter_mut().map(|arrow| &mut arrow.say));
         }
     }
-    for one in &mut file.distributions {
-        all.extend([&mut one.title, &mut one.axis, &mut one.published_in, &mut one.credit]);
-        all.extend(one.curves.iter_mut().map(|curve| &mut curve.name));
+    for spec in &mut file.distributions {
+        strings.extend([&mut spec.title, &mut spec.axis, &mut spec.published_in, &mut spec.credit]);
+        strings.extend(spec.curves.iter_mut().map(|curve| &mut curve.name));
     }
     for switch in file.figures.iter_mut().flat_map(|figure| &mut figure.switches) {
-        all.extend([&mut switch.say, &mut switch.undo]);
+        strings.extend([&mut switch.say, &mut switch.undo]);
     }
-    all.retain(|text| !text.is_empty());
-    all
+    strings.retain(|text| !text.is_empty());
+    strings
 }
 
-/// The same of a correction.
-pub(super) fn of_correction(one: &mut Correction) -> [&mut String; 3] {
-    [&mut one.claim, &mut one.natural, &mut one.truth]
+/// Every reader-visible string in a correction.
+pub(super) fn correction_strings(correction: &mut Correction) -> [&mut String; 3] {
+    [&mut correction.claim, &mut correction.natural, &mut correction.truth]
 }
 
 /// The names of the numbers in a sentence: `{{#sayi name}}` and `{name}`.
 pub(super) fn number_names(text: &str) -> BTreeSet<&str> {
-    let named = directives(text).filter(|one| one.word == "sayi").map(|one| one.args);
-    let holes = text.split('{').skip(1).filter_map(|part| part.split_once('}')).map(|it| it.0);
-    named.chain(holes.filter(|name| !name.starts_with(['#', '/']))).collect()
+    let named = directives(text)
+        .filter(|directive| directive.word == "sayi")
+        .map(|directive| directive.args);
+    let placeholders =
+        text.split('{').skip(1).filter_map(|part| part.split_once('}')).map(|parts| parts.0);
+    named.chain(placeholders.filter(|name| !name.starts_with(['#', '/']))).collect()
 }

@@ -4,10 +4,13 @@ use crate::texts::book_pages::Check;
 use crate::texts::{Key as _, Lang};
 
 use super::english_numbers;
-use super::scenario_measurements::WHOLE;
+use super::scenario_measurements::SCALE;
 
-/// A half \[thousandths\].
-const HALF: u64 = WHOLE / 2;
+#[doc(hidden)]
+pub use crate::aliases::turkish_numbers::*;
+
+/// One half, in thousandths.
+const HALF: u64 = SCALE / 2;
 
 /// From one to nine.
 const ONES: [&str; 9] = ["bir", "iki", "üç", "dört", "beş", "altı", "yedi", "sekiz", "dokuz"];
@@ -30,119 +33,120 @@ const ORDINALS: [&str; 10] = [
     "onuncu",
 ];
 
-/// Units with their signs \[thousandths of a second or of a byte\]. Sizes are binary, as etcd's are.
+/// Unit names, symbols and factors, in thousandths of a second or byte. Sizes are binary, as in etcd.
 pub(super) const UNITS: [(&str, &[&str], u64); 7] = [
     ("milisaniye", &["ms"], 1),
-    ("saniye", &["s", "sn"], WHOLE),
-    ("dakika", &["dk"], 60 * WHOLE),
-    ("saat", &[], 3600 * WHOLE),
-    ("kilobayt", &["KB", "Ki", "KiB"], WHOLE << 10),
-    ("megabayt", &["MB", "Mi", "MiB"], WHOLE << 20),
-    ("gigabayt", &["GB", "Gi", "GiB"], WHOLE << 30),
+    ("saniye", &["s", "sn"], SCALE),
+    ("dakika", &["dk"], 60 * SCALE),
+    ("saat", &[], 3600 * SCALE),
+    ("kilobayt", &["KB", "Ki", "KiB"], SCALE << 10),
+    ("megabayt", &["MB", "Mi", "MiB"], SCALE << 20),
+    ("gigabayt", &["GB", "Gi", "GiB"], SCALE << 30),
 ];
 
-/// A phrase that begins with a number.
+/// The number at the start of a phrase.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) struct Written<'t> {
+pub(super) struct ParsedNumber<'t> {
     /// In thousandths.
     pub(super) value: u64,
-    /// Digits behind the comma; none when it is written in words.
+    /// The number of decimal places, or `None` if the number is spelled out.
     pub(super) decimals: Option<usize>,
-    /// What follows it.
+    /// The rest of the phrase.
     pub(super) rest: &'t str,
 }
 
-/// In small letters, with the dots of Turkish.
-pub(super) fn lower(word: &str) -> String {
+/// Lowercases a word with the Turkish rules for dotted and dotless I.
+pub(super) fn to_lowercase(word: &str) -> String {
     word.replace('İ', "i").replace('I', "ı").to_lowercase()
 }
 
-/// What a word counts \[thousandths\], if it is a number.
-pub(super) fn word(word: &str) -> Option<u64> {
-    let word = lower(word);
-    let place = |list: &[&str]| (1_u64..).zip(list).find(|(_, it)| **it == word).map(|it| it.0);
+/// The value of a number word, in thousandths.
+pub(super) fn parse_number_word(word: &str) -> Option<u64> {
+    let word = to_lowercase(word);
+    let position =
+        |list: &[&str]| (1_u64..).zip(list).find(|(_, name)| **name == word).map(|entry| entry.0);
     match word.as_str() {
         "yarım" | "buçuk" => Some(HALF),
         // Before a vowel: `dörde`.
-        "dörd" => Some(4 * WHOLE),
-        "bin" => Some(1000 * WHOLE),
-        _ => place(&ONES)
-            .or(place(&ORDINALS))
-            .or(place(&TENS).map(|it| it * 10))
-            .map(|it| it * WHOLE),
+        "dörd" => Some(4 * SCALE),
+        "bin" => Some(1000 * SCALE),
+        _ => position(&ONES)
+            .or(position(&ORDINALS))
+            .or(position(&TENS).map(|value| value * 10))
+            .map(|value| value * SCALE),
     }
 }
 
-/// Whether a word says the how-manieth something is.
 pub(super) fn is_ordinal(word: &str) -> bool {
-    ORDINALS.contains(&lower(word).as_str())
+    ORDINALS.contains(&to_lowercase(word).as_str())
 }
 
-/// What the unit is worth with which a text begins, whatever its suffix.
-pub(super) fn unit(text: &str) -> Option<u64> {
-    let first = text.split(|it: char| !it.is_alphanumeric()).find(|it| !it.is_empty())?;
-    let fits =
-        |name: &str, signs: &[&str]| lower(first).starts_with(name) || signs.contains(&first);
-    UNITS.iter().find(|(name, signs, _)| fits(name, signs)).map(|it| it.2)
+/// The factor of the unit at the start of `text`, ignoring suffixes.
+pub(super) fn unit_factor(text: &str) -> Option<u64> {
+    let first = text.split(|ch: char| !ch.is_alphanumeric()).find(|token| !token.is_empty())?;
+    let fits = |name: &str, symbols: &[&str]| {
+        to_lowercase(first).starts_with(name) || symbols.contains(&first)
+    };
+    UNITS.iter().find(|(name, symbols, _)| fits(name, symbols)).map(|unit| unit.2)
 }
 
-fn in_digits(text: &str) -> Option<Written<'_>> {
-    let end = text.find(|it: char| !it.is_ascii_digit() && !".,".contains(it));
+fn parse_digits(text: &str) -> Option<ParsedNumber<'_>> {
+    let end = text.find(|ch: char| !ch.is_ascii_digit() && !".,".contains(ch));
     let digits = text[..end.unwrap_or(text.len())].trim_end_matches(['.', ',']);
     let plain = digits.replace('.', "");
-    let (whole, part) = plain.split_once(',').unwrap_or((&plain, ""));
-    let thousandths = format!("{part:0<3}");
-    let value = whole.parse::<u64>().ok()? * WHOLE + thousandths.get(..3)?.parse::<u64>().ok()?;
-    Some(Written { value, decimals: Some(part.len().min(3)), rest: &text[digits.len()..] })
+    let (integer, fraction) = plain.split_once(',').unwrap_or((&plain, ""));
+    let thousandths = format!("{fraction:0<3}");
+    let value = integer.parse::<u64>().ok()? * SCALE + thousandths.get(..3)?.parse::<u64>().ok()?;
+    Some(ParsedNumber { value, decimals: Some(fraction.len().min(3)), rest: &text[digits.len()..] })
 }
 
-fn in_words(text: &str) -> Option<Written<'_>> {
+fn parse_number_words(text: &str) -> Option<ParsedNumber<'_>> {
     let (mut value, mut rest) = (0_u64, text);
     loop {
         let (first, tail) = rest.split_once(char::is_whitespace).unwrap_or((rest, ""));
-        let Some(next) = word(first) else { break };
-        value = if next >= 100 * WHOLE {
-            // `iki bin üç yüz`: only what is smaller is multiplied.
-            value - value % next + (value % next).max(WHOLE) * (next / WHOLE)
+        let Some(next) = parse_number_word(first) else { break };
+        value = if next >= 100 * SCALE {
+            // In `iki bin üç yüz`, `yüz` multiplies only the smaller part.
+            value - value % next + (value % next).max(SCALE) * (next / SCALE)
         } else if value.is_multiple_of(10_u64.pow(next.ilog10() + 1)) {
             value + next
         } else {
-            // `bir iki` is a few, not three.
+            // `bir iki` means "a few", not three.
             return None;
         };
         rest = tail.trim_start();
     }
-    (value > 0).then_some(Written { value, decimals: None, rest })
+    (value > 0).then_some(ParsedNumber { value, decimals: None, rest })
 }
 
-/// A value \[thousandths\] with so many digits behind the comma.
+/// Formats a value in thousandths with `decimals` decimal places.
 #[must_use]
-pub fn write(value: u64, decimals: usize) -> String {
+pub fn format_number(value: u64, decimals: usize) -> String {
     let unit = match decimals {
-        0 => WHOLE,
+        0 => SCALE,
         1 => 100,
         2 => 10,
         _ => 1,
     };
     let rounded = (value + unit / 2) / unit * unit;
-    let whole = (rounded / WHOLE).to_string();
+    let integer = (rounded / SCALE).to_string();
     let mut out = String::new();
-    for (place, digit) in whole.char_indices() {
-        if place > 0 && (whole.len() - place).is_multiple_of(3) {
+    for (index, digit) in integer.char_indices() {
+        if index > 0 && (integer.len() - index).is_multiple_of(3) {
             out.push('.');
         }
         out.push(digit);
     }
     if decimals > 0 {
         out.push(',');
-        out.push_str(&format!("{:03}", rounded % WHOLE)[..decimals.min(3)]);
+        out.push_str(&format!("{:03}", rounded % SCALE)[..decimals.min(3)]);
     }
     out
 }
 
-/// A number that is written in Turkish, with the separators of a language.
-pub(super) fn localised(lang: Lang, number: String) -> String {
-    let swap = |sign| match sign {
+/// Converts a Turkish-formatted number to the separators of `lang`.
+pub(super) fn localize_number(lang: Lang, number: String) -> String {
+    let swap = |ch| match ch {
         '.' => ',',
         ',' => '.',
         digit => digit,
@@ -150,52 +154,55 @@ pub(super) fn localised(lang: Lang, number: String) -> String {
     if lang == Lang::En { number.chars().map(swap).collect() } else { number }
 }
 
-/// A value as one says it: small ones with a digit behind the comma.
+/// Formats a value as an integer, or with one decimal place if it is fractional and below 10.
 #[must_use]
-pub fn spoken(value: u64) -> String {
-    let whole = value.is_multiple_of(WHOLE) || value >= 10 * WHOLE;
-    write(value, usize::from(!whole))
+pub fn format_rounded(value: u64) -> String {
+    let is_integer = value.is_multiple_of(SCALE) || value >= 10 * SCALE;
+    format_number(value, usize::from(!is_integer))
 }
 
-/// The phrase with the value of the run, in its own form and unit. A number in words keeps its words,
-/// and so does one that must be exact: their suffixes would not fit another.
+/// Updates a phrase with the measured value, keeping its format and unit. Spelled-out and exact numbers are
+/// left unchanged, because their suffixes would not fit another number.
 ///
-/// Errors: the phrase begins with no number, or the run has moved so far from it that its sentence must
-/// be read again: digits by more than a tenth and more than the last of them, words as soon as they are
-/// not the nearest.
-pub fn renewed(written: &str, value: u64, is_exact: bool) -> Result<String, String> {
-    renewed_in(Lang::Tr, written, value, is_exact)
+/// Errors: the phrase does not start with a number, or the value has drifted so far that the sentence needs
+/// review. Digits may drift by 10% or one unit in the last place; words must remain the nearest value.
+pub fn update_phrase(phrase: &str, value: u64, is_exact: bool) -> Result<String, String> {
+    update_phrase_in(Lang::Tr, phrase, value, is_exact)
 }
 
-/// [`renewed`] for a phrase in a language.
-pub(super) fn renewed_in(
+/// Like [`update_phrase`], for the given language.
+pub(super) fn update_phrase_in(
     lang: Lang,
-    written: &str,
+    phrase: &str,
     value: u64,
     is_exact: bool,
 ) -> Result<String, String> {
     let old = match lang {
-        Lang::Tr => in_digits(written).or_else(|| in_words(written)),
-        Lang::En => english_numbers::read(written),
+        Lang::Tr => parse_digits(phrase).or_else(|| parse_number_words(phrase)),
+        Lang::En => english_numbers::parse_number(phrase),
     };
-    let old = old.ok_or_else(|| Check::NoNumber.fill(lang, &[("written", written)]))?;
-    let unit = if lang == Lang::En { english_numbers::unit(old.rest) } else { unit(old.rest) };
-    let unit = unit.unwrap_or(WHOLE);
-    let write = |value, decimals| localised(lang, write(value, decimals));
-    let new = value.saturating_mul(WHOLE) / unit;
-    let (off, digit) = (new.abs_diff(old.value), [WHOLE, 100, 10, 1][old.decimals.unwrap_or(0)]);
+    let old = old.ok_or_else(|| Check::NoNumber.fill(lang, &[("written", phrase)]))?;
+    let unit = if lang == Lang::En {
+        english_numbers::unit_factor(old.rest)
+    } else {
+        unit_factor(old.rest)
+    };
+    let unit = unit.unwrap_or(SCALE);
+    let write = |value, decimals| localize_number(lang, format_number(value, decimals));
+    let new = value.saturating_mul(SCALE) / unit;
+    let (error, digit) = (new.abs_diff(old.value), [SCALE, 100, 10, 1][old.decimals.unwrap_or(0)]);
     let fits = match old.decimals {
-        _ if is_exact => old.value.saturating_mul(unit) == value.saturating_mul(WHOLE),
-        Some(_) => off <= (old.value / 10).max(digit),
-        None if old.value.is_multiple_of(WHOLE) => off < HALF,
-        None => off < HALF / 2,
+        _ if is_exact => old.value.saturating_mul(unit) == value.saturating_mul(SCALE),
+        Some(_) => error <= (old.value / 10).max(digit),
+        None if old.value.is_multiple_of(SCALE) => error < HALF,
+        None => error < HALF / 2,
     };
     if !fits {
-        let new = write(new, if new.is_multiple_of(WHOLE) { 0 } else { 3 });
-        return Err(Check::Moved.fill(lang, &[("written", written), ("new", &new)]));
+        let new = write(new, if new.is_multiple_of(SCALE) { 0 } else { 3 });
+        return Err(Check::Moved.fill(lang, &[("written", phrase), ("new", &new)]));
     }
     let decimals = old.decimals.filter(|_| !is_exact);
-    Ok(decimals.map_or_else(|| written.to_owned(), |decimals| write(new, decimals) + old.rest))
+    Ok(decimals.map_or_else(|| phrase.to_owned(), |decimals| write(new, decimals) + old.rest))
 }
 
 #[cfg(test)]
@@ -203,20 +210,20 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_number_follows_its_run_but_not_too_far() {
-        let renewed = |written, value| renewed(written, value, false);
-        assert_eq!(renewed("49", 48_749), Ok("49".to_owned()));
-        assert_eq!(renewed("48,7", 48_250), Ok("48,3".to_owned()));
-        assert_eq!(renewed("4.480", 4_481_000), Ok("4.481".to_owned()));
-        assert_eq!(renewed("0", 1_000), Ok("1".to_owned()));
-        assert!(renewed("49", 40_000).is_err());
-        assert!(renewed("çok", 1).is_err());
-        assert_eq!(renewed("60\\. saniyede", 62_000), Ok("62\\. saniyede".to_owned()));
+    fn number_is_updated_only_within_tolerance() {
+        let update = |phrase, value| update_phrase(phrase, value, false);
+        assert_eq!(update("49", 48_749), Ok("49".to_owned()));
+        assert_eq!(update("48,7", 48_250), Ok("48,3".to_owned()));
+        assert_eq!(update("4.480", 4_481_000), Ok("4.481".to_owned()));
+        assert_eq!(update("0", 1_000), Ok("1".to_owned()));
+        assert!(update("49", 40_000).is_err());
+        assert!(update("çok", 1).is_err());
+        assert_eq!(update("60\\. saniyede", 62_000), Ok("62\\. saniyede".to_owned()));
     }
 
     #[test]
-    fn words_and_units_are_read_and_an_input_must_be_exact() {
-        for (written, value) in [
+    fn spelled_numbers_and_units_parse_and_inputs_must_be_exact() {
+        for (phrase, value) in [
             ("On beş\nsaniye", 15_000),
             ("İki yüz kırk pod", 240_000),
             ("iki bin üç yüz", 2_300_000),
@@ -226,18 +233,21 @@ mod tests {
             ("60. saniyede", 60_000),
             ("2 GB'tır", 2_000 << 30),
         ] {
-            assert_eq!(renewed(written, value, true).as_deref(), Ok(written));
-            assert!(renewed(written, value + 1, true).is_err(), "{written}");
+            assert_eq!(update_phrase(phrase, value, true).as_deref(), Ok(phrase));
+            assert!(update_phrase(phrase, value + 1, true).is_err(), "{phrase}");
         }
-        assert_eq!(renewed("altı dakika", 358_000, false).as_deref(), Ok("altı dakika"));
-        assert!(renewed("altı dakika", 320_000, false).is_err());
-        assert!(renewed("üç pod", 4_000, false).is_err());
-        assert!(renewed("bir iki saniye", 3_000, false).is_err());
+        assert_eq!(update_phrase("altı dakika", 358_000, false).as_deref(), Ok("altı dakika"));
+        assert!(update_phrase("altı dakika", 320_000, false).is_err());
+        assert!(update_phrase("üç pod", 4_000, false).is_err());
+        assert!(update_phrase("bir iki saniye", 3_000, false).is_err());
     }
 
     #[test]
-    fn spoken_numbers_are_short() {
-        assert_eq!([spoken(3_000), spoken(873), spoken(48_749)], ["3", "0,9", "49"]);
-        assert_eq!(write(1_234_567_000, 0), "1.234.567");
+    fn numbers_are_rounded_and_grouped() {
+        assert_eq!(
+            [format_rounded(3_000), format_rounded(873), format_rounded(48_749)],
+            ["3", "0,9", "49"]
+        );
+        assert_eq!(format_number(1_234_567_000, 0), "1.234.567");
     }
 }

@@ -7,13 +7,12 @@ use std::path::Path;
 /// The name of the folder in the site.
 pub const FOLDER: &str = "engine";
 
-/// The file that says which program the folder was built for.
-const VERSION: &str = "version.txt";
+/// The file that records which Prova version the engine was built for.
+const VERSION_FILE: &str = "version.txt";
 
-/// The files of the folder.
-const FILES: [&str; 4] = ["engine.js", "editor.js", "THIRD-PARTY-LICENSES.txt", VERSION];
+const FILES: [&str; 4] = ["engine.js", "editor.js", "THIRD-PARTY-LICENSES.txt", VERSION_FILE];
 
-/// Their contents, in that order, from the folder that `build_script.rs` found.
+/// The contents of `FILES`, from the directory that `build_script.rs` found.
 #[cfg(embeds_web_engine)]
 static EMBEDDED: Option<[&[u8]; 4]> = Some([
     include_bytes!(concat!(env!("PROVA_WEB_ENGINE_FOLDER"), "/engine.js")),
@@ -25,7 +24,7 @@ static EMBEDDED: Option<[&[u8]; 4]> = Some([
 #[cfg(not(embeds_web_engine))]
 static EMBEDDED: Option<[&[u8]; 4]> = None;
 
-/// The files by name.
+/// The names and contents of the engine's files.
 #[derive(Debug)]
 pub struct WebEngine(Vec<(&'static str, Cow<'static, [u8]>)>);
 
@@ -43,21 +42,21 @@ impl WebEngine {
         let read = |name: &'static str| match std::fs::read(folder.join(name)) {
             Ok(bytes) if bytes.is_empty() => Err((name, io::ErrorKind::UnexpectedEof.into())),
             Ok(bytes) => Ok((name, Cow::Owned(bytes))),
-            Err(why) => Err((name, why)),
+            Err(error) => Err((name, error)),
         };
         FILES.into_iter().map(read).collect::<Result<_, _>>().map(WebEngine)
     }
 
-    /// The version and the fingerprint of the program that it was built for, in one line.
+    /// The version and fingerprint of the Prova build that the engine matches, on one line.
     pub fn version(&self) -> String {
-        let file = self.0.iter().find(|(name, _)| *name == VERSION);
+        let file = self.0.iter().find(|(name, _)| *name == VERSION_FILE);
         let text = file.map(|(_, bytes)| String::from_utf8_lossy(bytes)).unwrap_or_default();
         text.split_whitespace().collect::<Vec<_>>().join(" ")
     }
 
     /// Writes the folder into a site.
     ///
-    /// Errors: the system's reason.
+    /// Errors: any I/O error.
     pub fn write(&self, site: &Path) -> io::Result<()> {
         let folder = site.join(FOLDER);
         std::fs::create_dir_all(&folder)?;

@@ -7,58 +7,71 @@ use crate::course::quiz::{Quiz, QuizKind};
 use crate::texts::Key as _;
 use crate::texts::book_pages::Page;
 
-use super::directive_expansion::{escape, plain};
+use super::directive_expansion::{escape, to_plain_text};
 use super::directive_parser::directives;
-use super::interactive_widgets::{asked, inline};
-use super::source_loader::{Chapter, Shelf};
+use super::interactive_widgets::{parse_prediction, render_inline};
+use super::source_loader::{BookSources, ChapterSource};
 
-/// A line to write on.
-const LINE: &str = "<p class=\"cizgi\"></p>";
+#[doc(hidden)]
+pub use crate::aliases::worksheet::*;
 
-/// The sheets of all chapters.
+const ANSWER_LINE: &str = "<p class=\"cizgi\"></p>";
+
+/// Renders the worksheets of all chapters.
 #[must_use]
-pub fn sheets(shelf: &Shelf) -> String {
-    shelf.chapters.iter().map(|chapter| sheet(chapter, shelf)).collect()
+pub fn render_worksheets(book: &BookSources) -> String {
+    book.chapters.iter().map(|chapter| render_worksheet(chapter, book)).collect()
 }
 
-fn sheet(chapter: &Chapter, shelf: &Shelf) -> String {
+fn render_worksheet(chapter: &ChapterSource, book: &BookSources) -> String {
     let (number, title) = (chapter.number(), escape(&chapter.front.title));
     let [only, name, outcome, because] =
         [Page::OnlyThisSheet, Page::YourName, Page::Outcome, Page::Because]
-            .map(|it| it.text(shelf.lang));
+            .map(|label| label.text(book.lang));
     let mut out = format!(
         "\n\n<section class=\"kagit\" id=\"kagit-{number}\">\n\n## {number}. {title}\n\n\
          <p class=\"yalniz\"><a href=\"#kagit-{number}\">{only}</a></p>\
          <p class=\"cizgi\">{name}</p>"
     );
-    let bet = directives(&chapter.text).find(|one| one.word == "tahmin");
-    if let Some((ask, options)) =
-        bet.and_then(|one| one.body).map(|body| asked(&plain(body, shelf)))
+    let prediction = directives(&chapter.text).find(|directive| directive.word == "tahmin");
+    if let Some((question, options)) = prediction
+        .and_then(|directive| directive.body)
+        .map(|body| parse_prediction(&to_plain_text(body, book)))
     {
         // Writing to a String cannot fail.
-        let _ = write!(out, "<p>{}</p>{}", inline(&ask), boxes(options.iter()));
+        let _ =
+            write!(out, "<p>{}</p>{}", render_inline(&question), render_checkboxes(options.iter()));
     }
     let _ = write!(out, "<p class=\"cizgi\">{outcome}</p><p class=\"cizgi\">{because}</p>");
-    let ids: Vec<&str> =
-        directives(&chapter.text).filter(|one| one.word == "sinama").map(|one| one.args).collect();
-    for (place, quiz) in shelf.questions.iter().filter(|it| ids.contains(&&*it.id)).enumerate() {
-        let _ = write!(out, "<p><b>{}.</b> {}</p>{}", place + 1, inline(&quiz.ask), room(quiz));
+    let ids: Vec<&str> = directives(&chapter.text)
+        .filter(|directive| directive.word == "sinama")
+        .map(|directive| directive.args)
+        .collect();
+    for (index, quiz) in book.questions.iter().filter(|quiz| ids.contains(&&*quiz.id)).enumerate() {
+        let _ = write!(
+            out,
+            "<p><b>{}.</b> {}</p>{}",
+            index + 1,
+            render_inline(&quiz.ask),
+            render_answer_space(quiz)
+        );
     }
     out + "\n\n</section>\n\n"
 }
 
-/// Where a question is answered.
-fn room(quiz: &Quiz) -> String {
+fn render_answer_space(quiz: &Quiz) -> String {
     match &quiz.kind {
-        QuizKind::Choice(choice) => boxes(choice.options.iter().map(|one| &one.text)),
-        QuizKind::Order(right) => boxes(offered(right).iter()),
-        QuizKind::Number(_) | QuizKind::Short(_) => LINE.to_owned(),
+        QuizKind::Choice(choice) => {
+            render_checkboxes(choice.options.iter().map(|option| &option.text))
+        }
+        QuizKind::Order(right) => render_checkboxes(offered(right).iter()),
+        QuizKind::Number(_) | QuizKind::Short(_) => ANSWER_LINE.to_owned(),
     }
 }
 
-fn boxes<'t>(options: impl Iterator<Item = &'t String>) -> String {
+fn render_checkboxes<'t>(options: impl Iterator<Item = &'t String>) -> String {
     format!(
         "<ul>{}</ul>",
-        options.map(|one| format!("<li>{}</li>", inline(one))).collect::<String>()
+        options.map(|option| format!("<li>{}</li>", render_inline(option))).collect::<String>()
     )
 }

@@ -4,9 +4,9 @@
 use std::path::Path;
 use std::sync::LazyLock;
 
-use prova::book::directive_parser::{directives, words};
-use prova::book::scenario_measurements::plan;
-use prova::book::source_loader::{Disk, Shelf, scenario_file};
+use prova::book::directive_parser::{directives, split_args};
+use prova::book::scenario_measurements::load_plan;
+use prova::book::source_loader::{BookSources, ProjectDirectory, scenario_file};
 use prova::book::static_cluster_picture::draw;
 use prova::course::quiz::QuizKind;
 
@@ -15,8 +15,8 @@ fn root() -> &'static Path {
 }
 
 /// The book with everything played, once for all tests.
-static PLAYED: LazyLock<Shelf> = LazyLock::new(|| {
-    let mut shelf = Shelf::read(root());
+static PLAYED: LazyLock<BookSources> = LazyLock::new(|| {
+    let mut shelf = BookSources::read(root());
     shelf.play();
     shelf
 });
@@ -66,8 +66,8 @@ fn every_stage_dial_and_drawing_is_a_figure_with_a_name() {
 }
 
 /// The faults of a book that has only chapter 14, without its claims, and with one more sentence.
-fn faults_of_chapter_14(change: impl FnOnce(&mut Shelf), sentence: &str) -> Vec<String> {
-    let mut shelf = Shelf { rows: Vec::new(), ..PLAYED.clone() };
+fn faults_of_chapter_14(change: impl FnOnce(&mut BookSources), sentence: &str) -> Vec<String> {
+    let mut shelf = BookSources { rows: Vec::new(), ..PLAYED.clone() };
     shelf.appendices.retain(|page| page.file.ends_with("sozluk.md"));
     shelf.chapters.retain(|chapter| chapter.number() == "14");
     let text = &mut shelf.chapters[0].text;
@@ -93,7 +93,7 @@ fn a_typed_quantity_fails_the_check_unless_it_says_why() {
 
 #[test]
 fn another_default_fails_the_chapter_and_the_stage_that_name_it() {
-    let change = |shelf: &mut Shelf| {
+    let change = |shelf: &mut BookSources| {
         *shelf.played.inputs.get_mut("fark-etme-payi").expect("the input") += 1000;
     };
     let found = faults_of_chapter_14(change, "");
@@ -114,12 +114,13 @@ fn the_stages_of_a_page_stay_under_ten_kilobytes() {
 
 #[test]
 fn a_drawing_that_does_not_show_what_it_is_said_to_is_refused() {
-    let shelf = Shelf::read(root());
+    let shelf = BookSources::read(root());
     let all = || shelf.stages.iter().flat_map(|(_, one)| &one.drawings);
     // A moment too early: the node is not dead yet, the scheduler has not spoken yet.
     for (id, early) in [("not-24", "59s"), ("dogum", "5s")] {
         let mut drawing = all().find(|one| one.id == id).expect(id).clone();
-        let plan = plan(&scenario_file(&drawing.run), (None, &[]), &Disk(root())).expect(id);
+        let plan = load_plan(&scenario_file(&drawing.run), (None, &[]), &ProjectDirectory(root()))
+            .expect(id);
         assert!(draw(plan.clone(), &drawing).is_ok(), "{id}");
         drawing.at = early.to_owned();
         assert!(draw(plan, &drawing).is_err(), "{id}");
@@ -128,10 +129,10 @@ fn a_drawing_that_does_not_show_what_it_is_said_to_is_refused() {
 
 #[test]
 fn the_page_of_the_notes_names_every_correction_once() {
-    let shelf = Shelf::read(root());
+    let shelf = BookSources::read(root());
     let notes = shelf.appendices.iter().find(|page| page.file.ends_with("ek-notlar.md"));
     let lists = directives(&notes.expect("the page").text).filter(|one| one.word == "duzeltmeler");
-    let mut named: Vec<String> = lists.flat_map(|one| words(one.args)).collect();
+    let mut named: Vec<String> = lists.flat_map(|one| split_args(one.args)).collect();
     let mut all: Vec<String> = shelf.corrections.iter().map(|one| one.id.clone()).collect();
     named.sort();
     all.sort();
@@ -141,7 +142,7 @@ fn the_page_of_the_notes_names_every_correction_once() {
 
 #[test]
 fn no_question_is_the_toss_of_a_coin() {
-    for quiz in Shelf::read(root()).questions {
+    for quiz in BookSources::read(root()).questions {
         if let QuizKind::Choice(choice) = &quiz.kind {
             assert!(choice.options.len() > 2, "{}", quiz.id);
         }
@@ -150,7 +151,7 @@ fn no_question_is_the_toss_of_a_coin() {
 
 /// The faults and the kubectl output of a page that is added to the book.
 fn added_page(text: &str) -> (Vec<String>, String) {
-    let mut shelf = Shelf::read(root());
+    let mut shelf = BookSources::read(root());
     let (file, text) = ("book/src/added.md".to_owned(), text.to_owned());
     shelf.appendices.push(prova::book::source_loader::Appendix { file, text });
     shelf.select(&["added".to_owned()]).expect("the page");

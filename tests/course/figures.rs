@@ -3,16 +3,16 @@
 use std::path::Path;
 
 use prova::book::directive_parser::directives;
-use prova::book::figure_stills::Figure;
-use prova::book::source_loader::Shelf;
+use prova::book::figure_stills::LiveFigureSpec;
+use prova::book::source_loader::BookSources;
 use prova::figures::Figures;
 use serde_json::{Value, json};
 
-fn shelf() -> Shelf {
-    Shelf::read(Path::new(env!("CARGO_MANIFEST_DIR")))
+fn shelf() -> BookSources {
+    BookSources::read(Path::new(env!("CARGO_MANIFEST_DIR")))
 }
 
-fn figure(shelf: &Shelf, id: &str) -> Figure {
+fn figure(shelf: &BookSources, id: &str) -> LiveFigureSpec {
     shelf
         .stages
         .iter()
@@ -29,7 +29,7 @@ struct Page {
 }
 
 impl Page {
-    fn of(figure: &Figure) -> Page {
+    fn of(figure: &LiveFigureSpec) -> Page {
         let (at, actions) = (figure.still.0.as_millis(), figure.actions());
         let request = json!({ "spec": figure.spec(), "lang": "en", "at": at, "actions": actions });
         Page { figures: Figures::default(), request }
@@ -148,7 +148,7 @@ fn a_wrong_request_is_answered_with_its_reason() {
 
 #[test]
 fn a_wrong_figure_is_a_fault_at_its_entry() {
-    type Change = fn(&mut Figure);
+    type Change = fn(&mut LiveFigureSpec);
     let cases: [(Change, &str); 4] = [
         (|one| one.run = "nowhere".to_owned(), "nowhere"),
         (|one| one.kind = "pie".to_owned(), "pie"),
@@ -159,10 +159,12 @@ fn a_wrong_figure_is_a_fault_at_its_entry() {
     for (change, named) in cases {
         let mut wrong = figure(&whole, "kume");
         change(&mut wrong);
-        let stages =
-            prova::book::chapter_ron_schema::Stages { figures: vec![wrong], ..Default::default() };
+        let stages = prova::book::chapter_ron_schema::ChapterSpec {
+            figures: vec![wrong],
+            ..Default::default()
+        };
         let stages = vec![("book/stages/02.ron".to_owned(), stages)];
-        let mut shelf = Shelf { root: whole.root.clone(), stages, ..Shelf::default() };
+        let mut shelf = BookSources { root: whole.root.clone(), stages, ..BookSources::default() };
         shelf.play();
         let [fault] = shelf.faults.as_slice() else { panic!("{named}: {:?}", shelf.faults) };
         assert!(fault.line > 1 && fault.what.contains(named), "{fault}");

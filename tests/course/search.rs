@@ -4,7 +4,7 @@ use std::path::Path;
 use std::process::Command;
 
 use prova::book::search::{find, index};
-use prova::book::source_loader::Shelf;
+use prova::book::source_loader::BookSources;
 
 /// The page must be among the first so many.
 const FIRST: usize = 3;
@@ -124,7 +124,7 @@ const QUERIES: &[(&str, &str)] = &[
 
 fn book() -> String {
     let root = Path::new(env!("CARGO_MANIFEST_DIR"));
-    index(&Shelf::read(root))
+    index(&BookSources::read(root))
 }
 
 #[test]

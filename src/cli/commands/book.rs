@@ -7,9 +7,9 @@ use std::time::Duration;
 use clap::{Arg, ArgAction, ArgMatches};
 use indicatif::{ProgressBar, ProgressState, ProgressStyle};
 
-use crate::book::embedded_sources::Unpacked;
-use crate::book::source_loader::{Findings, Shelf};
-use crate::book::topic_coverage::{ROWS, carried};
+use crate::book::embedded_sources::UnpackedBook;
+use crate::book::source_loader::{BookCheckReport, BookSources};
+use crate::book::topic_coverage::{ROWS, covered_topics};
 use crate::texts::Key as _;
 use crate::texts::Lang;
 use crate::texts::book_command::{BookTalk, SiteTalk};
@@ -125,20 +125,20 @@ fn build(args: &BookArgs, _matches: &ArgMatches, screen: &mut Screen) -> Exit {
 fn check(
     wishes: &BookArgs,
     screen: &mut Screen,
-    then: impl FnOnce(&Path, &[&Shelf], &mut Screen) -> Exit,
+    then: impl FnOnce(&Path, &[&BookSources], &mut Screen) -> Exit,
 ) -> Exit {
     let unpacked = if is_checkout() {
         None
     } else {
         screen.talk(BookTalk::NoBook.text(screen.lang));
         let parent = std::env::temp_dir();
-        match Unpacked::inside(&parent) {
+        match UnpackedBook::new_in(&parent) {
             Ok(unpacked) => Some(unpacked),
             Err(why) => return trouble(&parent.display().to_string())(why).told(screen),
         }
     };
-    let root = unpacked.as_ref().map_or(Path::new("."), Unpacked::root);
-    let mut shelf = Shelf::read(root);
+    let root = unpacked.as_ref().map_or(Path::new("."), UnpackedBook::root);
+    let mut shelf = BookSources::read(root);
     if let Err(name) = shelf.select(&wishes.only) {
         screen.complain(&BookTalk::NoPage.fill(screen.lang, &[("name", name)]));
         return Exit::Usage;
@@ -150,7 +150,11 @@ fn check(
     let of_english = english.as_ref().map(|it| it.check_with(is_english_only)).unwrap_or_default();
     // What could not be read or played spoils both editions.
     let found = if is_english_only {
-        Findings { faults: shelf.faults.clone(), proven: of_english.proven, ..Findings::default() }
+        BookCheckReport {
+            faults: shelf.faults.clone(),
+            proven: of_english.proven,
+            ..BookCheckReport::default()
+        }
     } else {
         shelf.check()
     };
@@ -170,7 +174,7 @@ fn check(
 }
 
 /// Counts the runs on a terminal.
-fn progress(shelf: &Shelf, screen: &mut Screen) -> ProgressBar {
+fn progress(shelf: &BookSources, screen: &mut Screen) -> ProgressBar {
     let style = ProgressStyle::with_template("{spinner} {runs} · {elapsed}");
     let is_shown = std::io::stderr().is_terminal() && !screen.look.quiet && !screen.look.plain;
     let Some(style) = style.ok().filter(|_| is_shown) else { return ProgressBar::hidden() };
@@ -186,7 +190,7 @@ fn progress(shelf: &Shelf, screen: &mut Screen) -> ProgressBar {
     bar
 }
 
-fn print_outputs(shelf: &Shelf, screen: &mut Screen) {
+fn print_outputs(shelf: &BookSources, screen: &mut Screen) {
     let mut all: Vec<_> = shelf.played.transcripts.iter().collect();
     all.sort_by_key(|((page, _), transcript)| (page, transcript.line));
     for ((page, _), transcript) in all {
@@ -200,7 +204,7 @@ fn print_outputs(shelf: &Shelf, screen: &mut Screen) {
     screen.flush();
 }
 
-fn tell_english(english: &Shelf, found: &Findings, screen: &mut Screen) {
+fn tell_english(english: &BookSources, found: &BookCheckReport, screen: &mut Screen) {
     found.faults.iter().for_each(|fault| screen.complain(&fault.to_string()));
     let files = english
         .chapters
@@ -212,7 +216,7 @@ fn tell_english(english: &Shelf, found: &Findings, screen: &mut Screen) {
     screen.line(&BookTalk::English.fill(screen.lang, &args));
 }
 
-fn tell(shelf: &Shelf, found: &Findings, is_brief: bool, screen: &mut Screen) {
+fn tell(shelf: &BookSources, found: &BookCheckReport, is_brief: bool, screen: &mut Screen) {
     let lang = screen.lang;
     for fault in &found.faults {
         screen.complain(&fault.to_string());
@@ -232,7 +236,8 @@ fn tell(shelf: &Shelf, found: &Findings, is_brief: bool, screen: &mut Screen) {
         return;
     }
     for chapter in shelf.chapters.iter().filter(|chapter| !chapter.front.draft) {
-        let rows: Vec<String> = carried(&chapter.text).into_iter().map(|(_, id)| id).collect();
+        let rows: Vec<String> =
+            covered_topics(&chapter.text).into_iter().map(|(_, id)| id).collect();
         screen.wrapped(
             "  ",
             &format!("{}: {}", chapter.front.name(lang), rows.join(" ")),

@@ -5,7 +5,7 @@ use std::path::{Component, Path, PathBuf};
 
 use crate::book::build::build_edition;
 use crate::book::site_inventory;
-use crate::book::source_loader::Shelf;
+use crate::book::source_loader::BookSources;
 use crate::book::web_engine::WebEngine;
 use crate::cli::engine_fingerprint::Build;
 use crate::cli::exit_codes::Exit;
@@ -65,7 +65,7 @@ impl Site {
         if here.is_ok_and(|here| here.starts_with(folder)) {
             return Err(SiteTalk::CurrentFolder.fill(lang, &[("folder", name)]));
         }
-        match site_inventory::foreign_file(folder) {
+        match site_inventory::find_unlisted_file(folder) {
             Ok(None) => Ok(()),
             Ok(Some(file)) => {
                 Err(SiteTalk::ForeignFile.fill(lang, &[("folder", name), ("file", &file)]))
@@ -75,7 +75,12 @@ impl Site {
     }
 
     /// Builds the editions beside the folder, and then puts them in its place.
-    pub(super) fn build(&self, root: &Path, editions: &[&Shelf], screen: &mut Screen) -> Exit {
+    pub(super) fn build(
+        &self,
+        root: &Path,
+        editions: &[&BookSources],
+        screen: &mut Screen,
+    ) -> Exit {
         // The runs took a while, in which somebody may have put a file there.
         if let Err(why) = self.check_folder(screen.lang) {
             return refuse(&why, screen);
@@ -99,7 +104,7 @@ impl Site {
         Exit::Fine
     }
 
-    fn write(&self, root: &Path, editions: &[&Shelf], site: &Path) -> io::Result<()> {
+    fn write(&self, root: &Path, editions: &[&BookSources], site: &Path) -> io::Result<()> {
         for shelf in editions {
             let out = if shelf.lang == Lang::En { site.join("en") } else { site.to_owned() };
             build_edition(root, &out, shelf, self.engine.is_some()).map_err(io::Error::other)?;
