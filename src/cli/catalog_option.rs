@@ -9,44 +9,47 @@ use crate::texts::diagnostics::program_catalog::CatalogOption;
 use crate::texts::escaping::shell_word;
 use crate::texts::{Key as _, Lang};
 
-use super::input_sources::{Unusable, inside};
-use super::output::io_error_messages::reason;
+use super::input_sources::{InputArgError, list_dir};
+use super::output::io_error_messages::describe_io_error;
 
 const NAME: &str = "catalog";
 
-/// The option's definition.
 pub(super) fn option(lang: Lang) -> Arg {
     let arg = Arg::new(NAME).long(NAME).alias("katalog").action(ArgAction::Append);
     arg.value_name(CatalogOption::Folder.text(lang)).help(CatalogOption::Help.text(lang))
 }
 
-/// The folders that were named, before the verb and after it.
+/// The `--catalog` directories given before and after the subcommand.
 pub(super) fn folders(top: &ArgMatches) -> Vec<String> {
-    let levels = std::iter::once(top).chain(top.subcommand().map(|(_, own)| own));
-    levels.filter_map(|own| own.try_get_many::<String>(NAME).ok()?).flatten().cloned().collect()
+    let levels = std::iter::once(top).chain(top.subcommand().map(|(_, matches)| matches));
+    levels
+        .filter_map(|matches| matches.try_get_many::<String>(NAME).ok()?)
+        .flatten()
+        .cloned()
+        .collect()
 }
 
-/// The entries in these folders: folder by folder, and by name within each.
+/// Lists the catalog files, ordered by directory and then by name.
 ///
-/// Errors: a sentence about the first folder that cannot be read or has no entry.
-pub(super) fn files(folders: &[String], lang: Lang) -> Result<Vec<String>, Unusable> {
-    let mut all = Vec::new();
+/// Errors: the first directory that is unreadable or has no catalog file.
+pub(super) fn files(folders: &[String], lang: Lang) -> Result<Vec<String>, InputArgError> {
+    let mut files = Vec::new();
     for folder in folders {
-        let mut names = inside(folder).map_err(|why| {
-            let args = [("file", folder.clone()), ("reason", reason(&why, lang))];
-            Unusable(Talk::FileUnreadable.fill(lang, &args))
+        let mut names = list_dir(folder).map_err(|error| {
+            let args = [("file", folder.clone()), ("reason", describe_io_error(&error, lang))];
+            InputArgError(Talk::FileUnreadable.fill(lang, &args))
         })?;
         names.retain(|name| name.ends_with(".ron") && !Path::new(name).is_dir());
         if names.is_empty() {
-            return Err(Unusable(CatalogOption::Empty.fill(lang, &[("folder", folder)])));
+            return Err(InputArgError(CatalogOption::Empty.fill(lang, &[("folder", folder)])));
         }
-        all.append(&mut names);
+        files.append(&mut names);
     }
-    Ok(all)
+    Ok(files)
 }
 
-/// The options that add these files again, each after a space.
-pub(super) fn options(files: &[String]) -> String {
+/// Formats the `--catalog` options that reproduce these files, each with a leading space.
+pub(super) fn format_options(files: &[String]) -> String {
     let folders = files.iter().filter_map(|name| Path::new(name).parent()?.to_str());
     let mut folders: Vec<&str> = folders.collect();
     folders.dedup();

@@ -5,40 +5,45 @@ use crate::texts::cli::Talk;
 use crate::texts::dashboard::guided_path::Path;
 use crate::texts::{Key, fold};
 
-use super::exit_codes::Exit;
-use super::output::console::Screen;
+use super::exit_codes::CliExit;
+use super::output::console::CliScreen;
 
 pub(super) use crate::dashboard::hosting::{chapter_ids, meant};
 
-/// The id of the chapter that is named.
+/// Returns the id of the chapter that `input` refers to.
 ///
-/// Errors: there is none, after the complaint.
-pub(super) fn chapter_named(named: &str, screen: &mut Screen) -> Result<String, Exit> {
+/// Errors: the exit code, after reporting that no chapter matches.
+pub(super) fn resolve_chapter(input: &str, screen: &mut CliScreen) -> Result<String, CliExit> {
     let ids = chapter_ids();
-    meant(named, &ids)
+    meant(input, &ids)
         .map(str::to_owned)
-        .ok_or_else(|| unknown(Path::NoChapter, named, &ids, screen))
+        .ok_or_else(|| report_unknown_id(Path::NoChapter, input, &ids, screen))
 }
 
-/// Says that `named` is none of `ids`, and which are near it.
-pub(super) fn unknown(say: impl Key, named: &str, ids: &[String], screen: &mut Screen) -> Exit {
-    let mut text = say.fill(screen.lang, &[("id", named)]);
-    // A chapter is remembered by its words rather than by its number.
-    let bare = |id: &str| id.split_once('-').map_or(id, |(_, words)| words).to_owned();
-    let bares: Vec<String> = ids.iter().map(|id| bare(id)).collect();
-    let known = ids.iter().chain(&bares).map(String::as_str);
-    let folded = fold(named);
-    let part = ids.iter().filter(|id| folded.len() > 2 && id.contains(&folded)).cloned();
-    let mut near: Vec<String> = part.collect();
-    for name in nearest(named, known) {
-        let id = ids.iter().find(|id| **id == name || bare(id) == name);
-        near.extend(id.filter(|id| !near.contains(*id)).cloned());
+/// Reports that `input` is not in `ids`, and suggests similar ids.
+pub(super) fn report_unknown_id(
+    message: impl Key,
+    input: &str,
+    ids: &[String],
+    screen: &mut CliScreen,
+) -> CliExit {
+    let mut text = message.fill(screen.lang, &[("id", input)]);
+    // Users remember a chapter's name better than its number.
+    let slug = |id: &str| id.split_once('-').map_or(id, |(_, rest)| rest).to_owned();
+    let slugs: Vec<String> = ids.iter().map(|id| slug(id)).collect();
+    let candidates = ids.iter().chain(&slugs).map(String::as_str);
+    let folded = fold(input);
+    let partial = ids.iter().filter(|id| folded.len() > 2 && id.contains(&folded)).cloned();
+    let mut similar: Vec<String> = partial.collect();
+    for name in nearest(input, candidates) {
+        let id = ids.iter().find(|id| **id == name || slug(id) == name);
+        similar.extend(id.filter(|id| !similar.contains(*id)).cloned());
     }
-    if near.is_empty() {
-        near = ids.to_vec();
+    if similar.is_empty() {
+        similar = ids.to_vec();
     }
-    let hint = Talk::DidYouMean.fill(screen.lang, &[("names", near.join(", "))]);
+    let hint = Talk::DidYouMean.fill(screen.lang, &[("names", similar.join(", "))]);
     text = format!("{text}\n  {hint}");
-    screen.complain(&format!("{}: {text}", Talk::Error.text(screen.lang)));
-    Exit::Usage
+    screen.error(&format!("{}: {text}", Talk::Error.text(screen.lang)));
+    CliExit::Usage
 }

@@ -9,7 +9,7 @@ use crate::texts::{Key, Lang};
 
 /// The top-level command, without subcommands.
 pub(super) fn root_command(lang: Lang) -> clap::Command {
-    let parts = |name: &'static str, words: &str| usage(lang, name, words);
+    let parts = |name: &'static str, synopsis: &str| usage(lang, name, synopsis);
     clap::Command::new("prova")
         .version(env!("CARGO_PKG_VERSION"))
         .about(Help::About.text(lang))
@@ -19,14 +19,14 @@ pub(super) fn root_command(lang: Lang) -> clap::Command {
         .disable_version_flag(true)
         .subcommand_help_heading(Help::Commands.text(lang))
         .next_help_heading(Help::Options.text(lang))
-        .help_template(template(lang))
+        .help_template(help_template(lang))
         .override_usage(parts("prova", &format!("[{}]", Help::Command.text(lang))))
-        .args(common(lang))
+        .args(global_args(lang))
         .arg(version_flag(lang))
 }
 
-/// What stands for a value in the help, in Turkish and in English.
-const PLACES: &[(&str, &str)] = &[
+/// The value placeholders in the help, in Turkish and in English.
+const VALUE_NAMES: &[(&str, &str)] = &[
     ("DOSYA.svg", "FILE.svg"),
     ("DOSYA", "FILE"),
     ("KLASÖR", "FOLDER"),
@@ -41,43 +41,44 @@ const PLACES: &[(&str, &str)] = &[
     ("acik|kapali", "on|off"),
 ];
 
-/// A word that stands for a value, in the reader's language.
-pub(super) fn place(lang: Lang, word: &'static str) -> &'static str {
-    let english = PLACES.iter().find(|(turkish, _)| *turkish == word && lang == Lang::En);
-    english.map_or(word, |(_, english)| english)
+/// Translates a value placeholder.
+pub(super) fn value_name(lang: Lang, name: &'static str) -> &'static str {
+    let english = VALUE_NAMES.iter().find(|(turkish, _)| *turkish == name && lang == Lang::En);
+    english.map_or(name, |(_, english)| english)
 }
 
-fn usage(lang: Lang, name: &str, words: &str) -> String {
-    let of_lang = |all: String, (turkish, english): &(&str, &str)| all.replace(turkish, english);
-    let words = match lang {
-        Lang::Tr => words.to_owned(),
-        Lang::En => PLACES.iter().fold(words.to_owned(), of_lang),
+fn usage(lang: Lang, name: &str, synopsis: &str) -> String {
+    let translate =
+        |text: String, (turkish, english): &(&str, &str)| text.replace(turkish, english);
+    let synopsis = match lang {
+        Lang::Tr => synopsis.to_owned(),
+        Lang::En => VALUE_NAMES.iter().fold(synopsis.to_owned(), translate),
     };
-    format!("{} [{}]", format!("{name} {words}").trim_end(), Help::OptionsWord.text(lang))
+    format!("{} [{}]", format!("{name} {synopsis}").trim_end(), Help::OptionsWord.text(lang))
 }
 
-fn template(lang: Lang) -> String {
+fn help_template(lang: Lang) -> String {
     format!("{{about}}\n\n{} {{usage}}\n\n{{all-args}}{{after-help}}", Help::Usage.text(lang))
 }
 
-/// A command with the options that all commands take; `words` are its arguments in the usage line.
-pub(super) fn sub(
+/// Builds a subcommand with the global options. `synopsis` lists its arguments in the usage line.
+pub(super) fn subcommand(
     lang: Lang,
     (name, turkish): (&'static str, &'static str),
     about: impl Key,
-    words: &str,
+    synopsis: &str,
 ) -> clap::Command {
     clap::Command::new(name)
         .alias(turkish)
         .about(with_alias(lang, about, turkish))
         .disable_help_flag(true)
         .next_help_heading(Help::Options.text(lang))
-        .help_template(template(lang))
-        .override_usage(usage(lang, &format!("prova {name}"), words))
-        .args(common(lang))
+        .help_template(help_template(lang))
+        .override_usage(usage(lang, &format!("prova {name}"), synopsis))
+        .args(global_args(lang))
 }
 
-/// A description. Turkish aliases work in both languages, but only the Turkish help names them.
+/// Formats a help text. Turkish aliases work in both languages, but only the Turkish help lists them.
 fn with_alias(lang: Lang, help: impl Key, turkish: &str) -> String {
     let text = help.text(lang);
     match lang {
@@ -87,14 +88,14 @@ fn with_alias(lang: Lang, help: impl Key, turkish: &str) -> String {
 }
 
 /// The help of an option, with its Turkish alias if it has one.
-pub(super) fn described(lang: Lang, help: impl Key, turkish: Option<&'static str>) -> String {
+pub(super) fn option_help(lang: Lang, help: impl Key, turkish: Option<&'static str>) -> String {
     match turkish {
         Some(name) => with_alias(lang, help, &format!("--{name}")),
         None => help.text(lang).to_owned(),
     }
 }
 
-/// A switch.
+/// A boolean flag.
 pub(super) fn flag(
     lang: Lang,
     name: &'static str,
@@ -102,7 +103,7 @@ pub(super) fn flag(
     help: impl Key,
 ) -> Arg {
     let arg = Arg::new(name).long(name).action(ArgAction::SetTrue);
-    arg.aliases(turkish).help(described(lang, help, turkish))
+    arg.aliases(turkish).help(option_help(lang, help, turkish))
 }
 
 /// An option with a value.
@@ -112,8 +113,8 @@ pub(super) fn option(
     value: &'static str,
     help: impl Key,
 ) -> Arg {
-    let arg = Arg::new(name).long(name).alias(turkish).value_name(place(lang, value));
-    arg.help(described(lang, help, Some(turkish)))
+    let arg = Arg::new(name).long(name).alias(turkish).value_name(value_name(lang, value));
+    arg.help(option_help(lang, help, Some(turkish)))
 }
 
 /// An option whose value is a `u64`.
@@ -122,7 +123,7 @@ pub(super) fn number(lang: Lang, names: (&'static str, &'static str), help: impl
 }
 
 /// An option that may be repeated.
-pub(super) fn many(
+pub(super) fn repeatable(
     lang: Lang,
     names: (&'static str, &'static str),
     value: &'static str,
@@ -137,28 +138,27 @@ pub(super) fn choices(
     english: &[&'static str],
     turkish: &[&'static str],
 ) -> PossibleValuesParser {
-    let mut values: Vec<PossibleValue> = english.iter().map(|it| PossibleValue::new(*it)).collect();
+    let mut values: Vec<PossibleValue> =
+        english.iter().map(|value| PossibleValue::new(*value)).collect();
     match values.first_mut().filter(|_| lang == Lang::En) {
         // Bash completions offer hidden values of a positional argument, but no aliases.
         Some(first) => *first = first.clone().aliases(turkish.iter().copied()),
-        None => values.extend(turkish.iter().map(|it| PossibleValue::new(*it))),
+        None => values.extend(turkish.iter().map(|value| PossibleValue::new(*value))),
     }
     PossibleValuesParser::new(values)
 }
 
-/// An argument without an option name.
 pub(super) fn positional(
     lang: Lang,
     name: &'static str,
     value: &'static str,
     help: impl Key,
 ) -> Arg {
-    let arg = Arg::new(name).value_name(place(lang, value));
+    let arg = Arg::new(name).value_name(value_name(lang, value));
     arg.help(help.text(lang)).help_heading(Help::Arguments.text(lang))
 }
 
-/// What every command understands.
-fn common(lang: Lang) -> [Arg; 8] {
+fn global_args(lang: Lang) -> [Arg; 8] {
     let colours = choices(lang, &["auto", "always", "never"], &["otomatik", "her-zaman", "asla"]);
     [
         option(lang, ("lang", "dil"), "tr|en", Help::Lang)

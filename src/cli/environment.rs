@@ -2,35 +2,35 @@
 
 use crate::texts::Lang;
 
-/// The words of the command line; what is not UTF-8 is shown with replacement letters.
-pub(super) fn words() -> Vec<String> {
-    std::env::args_os().map(|word| word.to_string_lossy().into_owned()).collect()
+/// The command-line arguments, with invalid UTF-8 replaced.
+pub(super) fn command_line_args() -> Vec<String> {
+    std::env::args_os().map(|arg| arg.to_string_lossy().into_owned()).collect()
 }
 
-/// The language, before anything else can be said: the option, then the environment, then Turkish.
-pub(super) fn language(words: &[String]) -> Lang {
-    named_language(words).unwrap_or_default()
+/// Selects the language before any output: from `--lang`, then the environment, then Turkish.
+pub(super) fn detect_language(args: &[String]) -> Lang {
+    explicit_language(args).unwrap_or_default()
 }
 
-/// The language that the option or the environment names.
-pub(super) fn named_language(words: &[String]) -> Option<Lang> {
-    let mut said = None;
-    for (place, word) in words.iter().enumerate() {
+/// The language set by `--lang` or `PROVA_LANG`, if any.
+pub(super) fn explicit_language(args: &[String]) -> Option<Lang> {
+    let mut code = None;
+    for (index, arg) in args.iter().enumerate() {
         for option in ["--lang", "--dil"] {
-            if word == option {
-                said = words.get(place + 1).map(String::as_str).or(said);
+            if arg == option {
+                code = args.get(index + 1).map(String::as_str).or(code);
             } else if let Some(value) =
-                word.strip_prefix(option).and_then(|rest| rest.strip_prefix('='))
+                arg.strip_prefix(option).and_then(|rest| rest.strip_prefix('='))
             {
-                said = Some(value);
+                code = Some(value);
             }
         }
     }
-    let environment = variable("PROVA_LANG");
-    said.and_then(Lang::from_code).or_else(|| environment.as_deref().and_then(Lang::from_code))
+    let environment = env_var("PROVA_LANG");
+    code.and_then(Lang::from_code).or_else(|| environment.as_deref().and_then(Lang::from_code))
 }
 
-/// A variable of the environment that says something.
-pub(super) fn variable(name: &str) -> Option<String> {
+/// The value of an environment variable, unless it is unset or empty.
+pub(super) fn env_var(name: &str) -> Option<String> {
     std::env::var_os(name)?.into_string().ok().filter(|value| !value.is_empty())
 }

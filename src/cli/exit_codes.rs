@@ -2,50 +2,49 @@
 
 use std::process::ExitCode;
 
-/// How a command ended.
+/// The exit status of a command.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub(super) enum Exit {
-    /// 0: everything is fine.
-    Fine,
+pub(super) enum CliExit {
+    /// 0: success.
+    Success,
     /// 1: an expectation failed.
     Failed,
-    /// 2: the command line makes no sense.
+    /// 2: the command line is invalid.
     Usage,
     /// 3: a scenario or manifest is invalid.
     Invalid,
     /// 4: a replay differs from its recording.
-    Differs,
-    /// 5: an invariant of the engine is broken: a bug of ours.
+    Mismatch,
+    /// 5: an engine invariant was violated, which is a bug in Prova.
     Bug,
     /// 6: a file cannot be read or written.
-    Files,
-    /// 7: something that is not simulated could turn the answer.
-    Untold,
+    Io,
+    /// 7: something that is not simulated could change the result.
+    Inconclusive,
     /// The exit code of the built-in kubectl, which for `exec` is that of the command.
     Kubectl(u8),
 }
 
 // 130 (interrupted) comes from the shell: SIGINT keeps its default action.
 
-impl Exit {
-    /// The number.
+impl CliExit {
     pub(super) fn code(self) -> u8 {
         match self {
-            Exit::Fine => 0,
-            Exit::Failed => 1,
-            Exit::Usage => 2,
-            Exit::Invalid => 3,
-            Exit::Differs => 4,
-            Exit::Bug => 5,
-            Exit::Files => 6,
-            Exit::Untold => 7,
-            Exit::Kubectl(code) => code,
+            CliExit::Success => 0,
+            CliExit::Failed => 1,
+            CliExit::Usage => 2,
+            CliExit::Invalid => 3,
+            CliExit::Mismatch => 4,
+            CliExit::Bug => 5,
+            CliExit::Io => 6,
+            CliExit::Inconclusive => 7,
+            CliExit::Kubectl(code) => code,
         }
     }
 }
 
-impl From<Exit> for ExitCode {
-    fn from(exit: Exit) -> ExitCode {
+impl From<CliExit> for ExitCode {
+    fn from(exit: CliExit) -> ExitCode {
         ExitCode::from(exit.code())
     }
 }

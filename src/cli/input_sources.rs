@@ -1,7 +1,6 @@
 //! Input sources: files, stdin, directories and the built-in scenarios.
 //!
-//! Every text that a load reads is kept, so that a recording can carry it along and be replayed
-//! where the files are not.
+//! Every text that is read is kept, so that a recording can embed it and be replayed without the files.
 
 #![expect(
     clippy::disallowed_types,
@@ -25,12 +24,12 @@ use crate::texts::Lang;
 use crate::texts::cli::Talk;
 use crate::texts::output_files::Output;
 
-use super::output::io_error_messages::reason;
-use super::output::progress::Line;
+use super::output::io_error_messages::describe_io_error;
+use super::output::progress::ProgressLine;
 use super::read_text_file;
 
-/// What `prova` alone plays.
-pub(super) const DEFAULT: &str = "node-failure";
+/// The scenario that `prova` runs without arguments.
+pub(super) const DEFAULT_SCENARIO: &str = "node-failure";
 
 /// The short names of the built-in scenarios.
 pub(super) fn built_in_names() -> impl Iterator<Item = String> {
@@ -41,42 +40,43 @@ fn built_in(name: &str) -> Option<&'static str> {
     embedded_assets::text(name).filter(|_| name.starts_with("scenarios/"))
 }
 
-/// A text that is kept once, under however many headings: a dump can have a gigabyte.
-type Text = Arc<String>;
+/// A text that is shared between maps rather than copied, since a dump can be a gigabyte.
+type SharedSourceText = Arc<String>;
 
-/// Texts, and what was read of them so far.
+/// Provides input texts and records which were read.
 #[derive(Debug, Default)]
-pub(super) struct Shelf {
-    /// Texts that stand for files: of a recording, or of stdin.
-    texts: OrderedMap<String, Text>,
-    /// Whether only those count.
+pub(super) struct InputSources {
+    /// In-memory texts that replace files: from a recording or stdin.
+    texts: OrderedMap<String, SharedSourceText>,
+    /// Whether reads are limited to `texts`.
     sealed: bool,
     /// The names of the entries that `--catalog` adds.
     pub(super) catalog: Vec<String>,
-    /// Where a load shows how far it has come.
-    pub(super) progress: Line,
+    /// The progress line for loading.
+    pub(super) progress: ProgressLine,
     lang: Lang,
-    read: RefCell<OrderedMap<String, Text>>,
-    /// Texts without the secrets that stood in them.
-    clean: RefCell<OrderedMap<String, Text>>,
+    read: RefCell<OrderedMap<String, SharedSourceText>>,
+    /// Texts with their secrets removed.
+    redacted: RefCell<OrderedMap<String, SharedSourceText>>,
     /// The encodings that had to be guessed, by the name of the text.
     guessed: RefCell<OrderedMap<String, &'static str>>,
 }
 
-/// Why a name of the command line cannot be used.
+/// The error message for an unusable input argument.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(super) struct Unusable(pub(super) String);
+pub(super) struct InputArgError(pub(super) String);
 
-impl Shelf {
-    /// The disk, stdin and the built-in texts.
+impl InputSources {
+    /// Reads from disk, stdin and the built-in scenarios.
     pub(super) fn new(lang: Lang) -> Self {
-        Shelf { lang, ..Shelf::default() }
+        InputSources { lang, ..InputSources::default() }
     }
 
-    /// Only these texts, as a recording brings them.
+    /// Reads only from these texts, which come from a recording.
     pub(super) fn sealed(texts: OrderedMap<String, String>) -> Self {
-        let texts = texts.into_iter().map(|(name, text)| (name, Text::new(text))).collect();
-        Shelf { texts, sealed: true, ..Shelf::default() }
+        let texts =
+            texts.into_iter().map(|(name, text)| (name, SharedSourceText::new(text))).collect();
+        InputSources { texts, sealed: true, ..InputSources::default() }
     }
 
     /// Every text that was read, by name.
@@ -87,100 +87,101 @@ impl Shelf {
     /// Frees the texts that were read from files; nothing may be loaded or recorded afterwards.
     pub(super) fn release(&self) {
         self.read.take();
-        self.clean.take();
+        self.redacted.take();
     }
 
-    /// The names that a load understands, for the names that a person gave: folders become the
-    /// manifests in them, `-` and pipes become what they hold, short names become built-in scenarios, and
-    /// what kustomize makes of a folder is kept as a text.
+    /// Resolves command-line arguments to loadable names. Directories expand to their manifests and short
+    /// names to built-in scenarios; stdin, pipes and kustomize output are stored in memory.
     ///
-    /// Errors: a sentence about the first name that cannot be used.
+    /// Errors: the first argument that cannot be used.
     pub(super) fn resolve(
         &mut self,
-        given: &[String],
+        inputs: &[String],
         lang: Lang,
-    ) -> Result<Vec<String>, Unusable> {
+    ) -> Result<Vec<String>, InputArgError> {
         let mut names = Vec::new();
-        for name in given {
+        for name in inputs {
             if name == "-" {
-                names.push(self.piped(name, read_text_file::stdin(), lang)?);
+                names.push(self.store_piped(name, read_text_file::stdin(), lang)?);
             } else if let Some(folder) = name.strip_prefix(KUSTOMIZED) {
-                self.texts.insert(name.clone(), kustomized(folder, lang)?.into());
+                self.texts.insert(name.clone(), run_kustomize(folder, lang)?.into());
                 names.push(name.clone());
             } else if name.starts_with("http://") || name.starts_with("https://") {
-                return Err(Unusable(Talk::Address.fill(lang, &[("file", name.as_str())])));
+                return Err(InputArgError(Talk::Address.fill(lang, &[("file", name.as_str())])));
             } else if Path::new(name).is_dir() {
-                names.extend(folder(name, lang)?);
+                names.extend(manifests_in(name, lang)?);
             } else if is_pipe(name) && is_manifest(name).is_none() {
-                names.push(self.piped(name, read_text_file::decoded(name), lang)?);
+                names.push(self.store_piped(name, read_text_file::read_decoded(name), lang)?);
             } else if Path::new(name).exists() {
                 names.push(name.clone());
             } else {
-                names.push(short(name).ok_or_else(|| not_found(name, lang))?);
+                names.push(built_in_path(name).ok_or_else(|| not_found_error(name, lang))?);
             }
         }
         Ok(names)
     }
 
-    /// What an exercise on the learner's desk names and the desk lacks: it lies on the shelf from
-    /// which the exercise came, as it does for `prova learn`.
-    fn behind_desk(&self, name: &str) -> Option<String> {
-        let on_desk = |read: &String| {
-            read.strip_prefix(embedded_assets::DESK).is_some_and(|rest| rest.starts_with('/'))
+    /// Falls back to the embedded file when an exercise refers to one that is not in the learner's workspace,
+    /// as `prova learn` does.
+    fn exercise_fallback(&self, name: &str) -> Option<String> {
+        let in_workspace = |path: &String| {
+            path.strip_prefix(embedded_assets::DESK).is_some_and(|rest| rest.starts_with('/'))
         };
-        let from_desk = self.read.borrow().keys().any(on_desk);
-        built_in(&format!("scenarios/{name}")).filter(|_| from_desk).map(str::to_owned)
+        let is_exercise = self.read.borrow().keys().any(in_workspace);
+        built_in(&format!("scenarios/{name}")).filter(|_| is_exercise).map(str::to_owned)
     }
 
-    /// Keeps what came through a pipe under a name that says what it is; returns the name.
-    fn piped(
+    /// Stores piped input under a name whose extension matches its format, and returns the name.
+    fn store_piped(
         &mut self,
-        given: &str,
-        read: std::io::Result<Decoded>,
+        input: &str,
+        decoded: std::io::Result<Decoded>,
         lang: Lang,
-    ) -> Result<String, Unusable> {
-        let read = read.map_err(|why| {
-            let args = [("file", given.to_owned()), ("reason", reason(&why, lang))];
-            Unusable(Talk::FileUnreadable.fill(lang, &args))
+    ) -> Result<String, InputArgError> {
+        let decoded = decoded.map_err(|error| {
+            let args = [("file", input.to_owned()), ("reason", describe_io_error(&error, lang))];
+            InputArgError(Talk::FileUnreadable.fill(lang, &args))
         })?;
-        let ending = if is_like_a_scenario(&read.text) { "ron" } else { "yaml" };
+        let extension = if is_like_a_scenario(&decoded.text) { "ron" } else { "yaml" };
         let name = match self.texts.keys().filter(|name| name.starts_with("stdin.")).count() {
-            0 => format!("stdin.{ending}"),
-            before => format!("stdin.{}.{ending}", before + 1),
+            0 => format!("stdin.{extension}"),
+            before => format!("stdin.{}.{extension}", before + 1),
         };
-        let text = self.text_of(&name, read);
+        let text = self.record_encoding(&name, decoded);
         self.texts.insert(name.clone(), text.into());
         Ok(name)
     }
 
-    fn text_of(&self, name: &str, read: Decoded) -> String {
-        self.guessed.borrow_mut().extend(read.guessed.map(|guess| (name.to_owned(), guess)));
-        read.text
+    fn record_encoding(&self, name: &str, decoded: Decoded) -> String {
+        self.guessed.borrow_mut().extend(decoded.guessed.map(|guess| (name.to_owned(), guess)));
+        decoded.text
     }
 
-    fn file(&self, name: &str) -> Result<String, ReadError> {
-        // A pipe gives its text once.
+    fn read_file(&self, name: &str) -> Result<String, ReadError> {
+        // A pipe can be read only once.
         if let Some(text) = self.read.borrow().get(name).filter(|_| is_pipe(name)) {
             return Ok(String::clone(text));
         }
-        match read_text_file::decoded(name) {
-            Ok(read) => Ok(self.text_of(name, read)),
-            Err(why) if why.kind() == std::io::ErrorKind::NotFound => {
+        match read_text_file::read_decoded(name) {
+            Ok(decoded) => Ok(self.record_encoding(name, decoded)),
+            Err(error) if error.kind() == std::io::ErrorKind::NotFound => {
                 built_in(name).map(str::to_owned).ok_or(ReadError::NotFound)
             }
-            Err(why) => Err(ReadError::Other(reason(&why, self.lang))),
+            Err(error) => Err(ReadError::Other(describe_io_error(&error, self.lang))),
         }
     }
 }
 
-impl Sources for Shelf {
+impl Sources for InputSources {
     fn read(&self, name: &str) -> Result<String, ReadError> {
-        let clean = self.clean.borrow().get(name).cloned();
-        let text = match clean.as_ref().or_else(|| self.texts.get(name)) {
+        let redacted = self.redacted.borrow().get(name).cloned();
+        let text = match redacted.as_ref().or_else(|| self.texts.get(name)) {
             Some(text) => text.clone(),
             None if self.sealed => return Err(ReadError::NotFound),
-            None => Text::new(match self.file(name) {
-                Err(ReadError::NotFound) => self.behind_desk(name).ok_or(ReadError::NotFound)?,
+            None => SharedSourceText::new(match self.read_file(name) {
+                Err(ReadError::NotFound) => {
+                    self.exercise_fallback(name).ok_or(ReadError::NotFound)?
+                }
                 found => found?,
             }),
         };
@@ -197,92 +198,96 @@ impl Sources for Shelf {
     }
 
     fn keep_instead(&self, name: &str, text: &str) {
-        let text = Text::new(text.to_owned());
-        for texts in [&self.read, &self.clean] {
+        let text = SharedSourceText::new(text.to_owned());
+        for texts in [&self.read, &self.redacted] {
             texts.borrow_mut().insert(name.to_owned(), text.clone());
         }
     }
 
     fn progress(&self, done: u64, total: u64) {
-        self.progress.show(done, total);
+        self.progress.set_progress(done, total);
     }
 }
 
-/// Whether a name stands for a pipe, a device or an open file of this process, as `<(…)` and
-/// `/dev/stdin` do: a later run will not find the same text there.
+/// Whether a path is a pipe, device or file descriptor, such as `<(…)` or `/dev/stdin`, which a later run
+/// cannot read again.
 fn is_pipe(name: &str) -> bool {
     let is_descriptor = name == "/dev/stdin" || name.starts_with("/dev/fd/");
-    std::fs::metadata(name).is_ok_and(|it| !it.is_dir() && (is_descriptor || !it.is_file()))
+    std::fs::metadata(name).is_ok_and(|meta| !meta.is_dir() && (is_descriptor || !meta.is_file()))
 }
 
-/// What kustomize makes of a folder, by the programs that can do it.
+/// Builds a directory with `kubectl kustomize` or `kustomize build`.
 ///
-/// Errors: a sentence with their complaint, or with what to do when none is installed.
-fn kustomized(folder: &str, lang: Lang) -> Result<String, Unusable> {
+/// Errors: the tool's error output, or advice if neither is installed.
+fn run_kustomize(folder: &str, lang: Lang) -> Result<String, InputArgError> {
     for (program, verb) in [("kubectl", "kustomize"), ("kustomize", "build")] {
         let output = match Command::new(program).arg(verb).arg("--").arg(folder).output() {
             Ok(output) => output,
-            Err(why) if why.kind() == std::io::ErrorKind::NotFound => continue,
-            Err(why) => {
-                let args = [("program", format!("{program} {verb}")), ("why", reason(&why, lang))];
-                return Err(Unusable(Talk::KustomizeFailed.fill(lang, &args)));
+            Err(error) if error.kind() == std::io::ErrorKind::NotFound => continue,
+            Err(error) => {
+                let args = [
+                    ("program", format!("{program} {verb}")),
+                    ("why", describe_io_error(&error, lang)),
+                ];
+                return Err(InputArgError(Talk::KustomizeFailed.fill(lang, &args)));
             }
         };
         let text = Some(decode(output.stdout).text).filter(|_| output.status.success());
         return text.ok_or_else(|| {
-            let why = String::from_utf8_lossy(&output.stderr).trim().to_owned();
-            let args = [("program", format!("{program} {verb}")), ("why", why)];
-            Unusable(Talk::KustomizeFailed.fill(lang, &args))
+            let stderr = String::from_utf8_lossy(&output.stderr).trim().to_owned();
+            let args = [("program", format!("{program} {verb}")), ("why", stderr)];
+            InputArgError(Talk::KustomizeFailed.fill(lang, &args))
         });
     }
-    Err(Unusable(Talk::NoKustomize.fill(lang, &[("folder", folder)])))
+    Err(InputArgError(Talk::NoKustomize.fill(lang, &[("folder", folder)])))
 }
 
 /// The path of a built-in scenario, for its path or its short name.
-pub(super) fn short(name: &str) -> Option<String> {
+pub(super) fn built_in_path(name: &str) -> Option<String> {
     let path = format!("scenarios/{}.ron", name.trim_end_matches(".ron"));
     [name.to_owned(), path].into_iter().find(|path| built_in(path).is_some())
 }
 
-/// The fewest files that count as a shell's `*.yaml`, and so as their folder: fewer may have been typed.
-const PATTERN_MIN: usize = 3;
+/// The minimum number of files that is treated as an expansion of `*.yaml`. Fewer may have been typed by
+/// hand.
+const MIN_GLOB_FILES: usize = 3;
 
-/// The folders of which all manifests were named: by the folder's name, or file by file in the order in
-/// which a shell writes them for `*.yaml`. Nobody would apply those one by one.
-pub(super) fn whole_folders(given: &[String]) -> Vec<String> {
-    let mut whole: Vec<String> =
-        given.iter().filter(|name| Path::new(name).is_dir()).cloned().collect();
+/// The directories whose manifests were all given, by directory name or as a shell's expansion of `*.yaml`.
+/// Such files are applied together.
+pub(super) fn fully_listed_folders(inputs: &[String]) -> Vec<String> {
+    let mut folders: Vec<String> =
+        inputs.iter().filter(|name| Path::new(name).is_dir()).cloned().collect();
     let folder = |name: &String| Path::new(name).parent()?.to_str().map(str::to_owned);
-    let neighbours = given.chunk_by(|one, other| folder(one) == folder(other));
-    for files in neighbours.filter(|files| files.len() >= PATTERN_MIN) {
+    let groups = inputs.chunk_by(|a, b| folder(a) == folder(b));
+    for files in groups.filter(|files| files.len() >= MIN_GLOB_FILES) {
         let Some(folder) = files.first().and_then(folder) else { continue };
-        let place = if folder.is_empty() { "." } else { &folder };
-        let mut there = inside(place).unwrap_or_default();
-        there.retain(|path| is_manifest(path) == Some(true) && !Path::new(path).is_dir());
-        if in_order_of_a_shell(files, &there) {
-            whole.push(folder);
+        let dir = if folder.is_empty() { "." } else { &folder };
+        let mut present = list_dir(dir).unwrap_or_default();
+        present.retain(|path| is_manifest(path) == Some(true) && !Path::new(path).is_dir());
+        if is_glob_expansion(files, &present) {
+            folders.push(folder);
         }
     }
-    whole
+    folders
 }
 
-/// Whether `named` has all files of `there`, sorted as shells do it: by bytes, or by letters and digits
-/// alone, as in most languages.
-fn in_order_of_a_shell(named: &[String], there: &[String]) -> bool {
-    let own = |name: &String| Path::new(name).file_name().map(ToOwned::to_owned);
-    let letters = |name: &String| -> String {
+/// Whether `listed` has all files of `present` in a shell's sort order: by bytes, or by letters and digits
+/// only, as in most locales.
+fn is_glob_expansion(listed: &[String], present: &[String]) -> bool {
+    let file_name = |name: &String| Path::new(name).file_name().map(ToOwned::to_owned);
+    let sort_key = |name: &String| -> String {
         name.chars().filter(|c| c.is_alphanumeric()).flat_map(char::to_lowercase).collect()
     };
-    let all = |names: &[String]| names.iter().map(own).collect::<OrderedSet<_>>();
-    named.len() == there.len()
-        && all(named) == all(there)
-        && (named.is_sorted() || named.is_sorted_by_key(letters))
+    let name_set = |names: &[String]| names.iter().map(file_name).collect::<OrderedSet<_>>();
+    listed.len() == present.len()
+        && name_set(listed) == name_set(present)
+        && (listed.is_sorted() || listed.is_sorted_by_key(sort_key))
 }
 
-fn folder(name: &str, lang: Lang) -> Result<Vec<String>, Unusable> {
-    let mut entries = inside(name).map_err(|why| {
-        let args = [("file", name.to_owned()), ("reason", reason(&why, lang))];
-        Unusable(Talk::FileUnreadable.fill(lang, &args))
+fn manifests_in(name: &str, lang: Lang) -> Result<Vec<String>, InputArgError> {
+    let mut entries = list_dir(name).map_err(|error| {
+        let args = [("file", name.to_owned()), ("reason", describe_io_error(&error, lang))];
+        InputArgError(Talk::FileUnreadable.fill(lang, &args))
     })?;
     let folders: Vec<String> = entries.extract_if(.., |path| Path::new(path).is_dir()).collect();
     entries.retain(|path| is_manifest(path) == Some(true));
@@ -290,21 +295,21 @@ fn folder(name: &str, lang: Lang) -> Result<Vec<String>, Unusable> {
         return Ok(entries);
     }
     let mut text = Talk::EmptyFolder.fill(lang, &[("file", name)]);
-    let holds = |folder: &&String| {
-        inside(folder).is_ok_and(|all| all.iter().any(|path| is_manifest(path) == Some(true)))
+    let has_manifests = |folder: &&String| {
+        list_dir(folder).is_ok_and(|paths| paths.iter().any(|path| is_manifest(path) == Some(true)))
     };
-    let near: Vec<&str> = folders.iter().filter(holds).map(String::as_str).collect();
-    if !near.is_empty() {
-        let hint = Talk::DidYouMean.fill(lang, &[("names", near.join(", "))]);
+    let similar: Vec<&str> = folders.iter().filter(has_manifests).map(String::as_str).collect();
+    if !similar.is_empty() {
+        let hint = Talk::DidYouMean.fill(lang, &[("names", similar.join(", "))]);
         text = format!("{text}\n  {hint}");
     }
-    Err(Unusable(text))
+    Err(InputArgError(text))
 }
 
-/// The paths of what lies in a folder, sorted.
+/// The sorted paths of a directory's entries.
 ///
-/// Errors: the system's reason.
-pub(super) fn inside(folder: &str) -> std::io::Result<Vec<String>> {
+/// Errors: any I/O error.
+pub(super) fn list_dir(folder: &str) -> std::io::Result<Vec<String>> {
     let entries = std::fs::read_dir(folder)?;
     let mut paths: Vec<String> =
         entries.filter_map(|entry| Some(portable(entry.ok()?.path().to_str()?))).collect();
@@ -312,41 +317,42 @@ pub(super) fn inside(folder: &str) -> std::io::Result<Vec<String>> {
     Ok(paths)
 }
 
-/// A sentence about a name that does not exist, with names that look like it.
-pub(super) fn not_found(name: &str, lang: Lang) -> Unusable {
+/// Builds the error for a missing file, with suggestions.
+pub(super) fn not_found_error(name: &str, lang: Lang) -> InputArgError {
     let mut text = Talk::FileNotFound.fill(lang, &[("file", name)]);
-    let near = neighbours(name);
-    if !near.is_empty() {
-        let hint = Talk::DidYouMean.fill(lang, &[("names", near.join(", "))]);
+    let similar = similar_names(name);
+    if !similar.is_empty() {
+        let hint = Talk::DidYouMean.fill(lang, &[("names", similar.join(", "))]);
         text = format!("{text}\n  {hint}");
     }
-    Unusable(text)
+    InputArgError(text)
 }
 
-/// Names beside a name that does not exist, and built-in ones, that look like it.
-fn neighbours(name: &str) -> Vec<String> {
+/// The sibling files and built-in scenarios whose names resemble `name`.
+fn similar_names(name: &str) -> Vec<String> {
     let (folder, file) = name.rsplit_once('/').unwrap_or(("", name));
     let listed = std::fs::read_dir(if folder.is_empty() { "." } else { folder });
     let found =
         listed.into_iter().flatten().filter_map(|entry| entry.ok()?.file_name().into_string().ok());
-    let mut known: Vec<String> = found.filter(|name| is_manifest(name).is_some()).collect();
-    known.sort_unstable();
-    let near = nearest(file, known.iter().map(String::as_str));
-    let path = |near: String| if folder.is_empty() { near } else { format!("{folder}/{near}") };
+    let mut candidates: Vec<String> = found.filter(|name| is_manifest(name).is_some()).collect();
+    candidates.sort_unstable();
+    let similar = nearest(file, candidates.iter().map(String::as_str));
+    let path =
+        |similar: String| if folder.is_empty() { similar } else { format!("{folder}/{similar}") };
     let stem = file.trim_end_matches(".ron");
     let built_in: Vec<String> = built_in_names().collect();
     let built_in = nearest(stem, built_in.iter().map(String::as_str));
-    near.into_iter().map(path).chain(built_in).collect()
+    similar.into_iter().map(path).chain(built_in).collect()
 }
 
-/// Why a scenario cannot have this name: Prova would not read the file as a scenario.
-pub(in crate::cli) fn wrong_ending(file: &str, lang: Lang) -> Option<String> {
-    let better = match is_manifest(file) {
+/// Returns an error message if Prova would not read a file with this name as a scenario.
+pub(in crate::cli) fn check_extension(file: &str, lang: Lang) -> Option<String> {
+    let suggestion = match is_manifest(file) {
         Some(false) => return None,
         Some(true) => Path::new(file).with_extension("ron").display().to_string(),
         None => format!("{file}.ron"),
     };
-    Some(Output::NotRon.fill(lang, &[("file", file), ("better", better.as_str())]))
+    Some(Output::NotRon.fill(lang, &[("file", file), ("better", suggestion.as_str())]))
 }
 
 #[cfg(test)]
@@ -354,36 +360,37 @@ mod tests {
     use super::*;
 
     #[test]
-    fn short_names_find_built_in_scenarios_and_slips_find_their_neighbours() {
-        assert_eq!(short("node-failure").as_deref(), Some("scenarios/node-failure.ron"));
-        assert_eq!(short("first-pod.ron").as_deref(), Some("scenarios/first-pod.ron"));
-        assert_eq!(short("nonsense"), None);
-        assert!(neighbours("node-failur").contains(&"node-failure".to_owned()));
-        assert!(built_in_names().any(|name| name == DEFAULT));
+    fn short_names_resolve_and_typos_get_suggestions() {
+        assert_eq!(built_in_path("node-failure").as_deref(), Some("scenarios/node-failure.ron"));
+        assert_eq!(built_in_path("first-pod.ron").as_deref(), Some("scenarios/first-pod.ron"));
+        assert_eq!(built_in_path("nonsense"), None);
+        assert!(similar_names("node-failur").contains(&"node-failure".to_owned()));
+        assert!(built_in_names().any(|name| name == DEFAULT_SCENARIO));
     }
 
     #[test]
-    fn all_files_of_a_folder_are_the_folder() {
-        let names = |all: &[&str]| all.iter().map(|name| (*name).to_owned()).collect::<Vec<_>>();
-        let there = names(&["a/B.yaml", "a/a-b.yaml", "a/a.yaml"]);
-        assert!(in_order_of_a_shell(&names(&["B.yaml", "a-b.yaml", "a.yaml"]), &there));
-        assert!(in_order_of_a_shell(&names(&["a/a-b.yaml", "a/a.yaml", "a/B.yaml"]), &there));
-        assert!(!in_order_of_a_shell(&names(&["a/a.yaml", "a/B.yaml", "a/a-b.yaml"]), &there));
-        assert!(!in_order_of_a_shell(&names(&["a/B.yaml", "a/a-b.yaml"]), &there));
-        assert_eq!(whole_folders(&names(&["output", "Cargo.toml"])), ["output"]);
+    fn glob_of_all_files_counts_as_the_folder() {
+        let names =
+            |paths: &[&str]| paths.iter().map(|name| (*name).to_owned()).collect::<Vec<_>>();
+        let present = names(&["a/B.yaml", "a/a-b.yaml", "a/a.yaml"]);
+        assert!(is_glob_expansion(&names(&["B.yaml", "a-b.yaml", "a.yaml"]), &present));
+        assert!(is_glob_expansion(&names(&["a/a-b.yaml", "a/a.yaml", "a/B.yaml"]), &present));
+        assert!(!is_glob_expansion(&names(&["a/a.yaml", "a/B.yaml", "a/a-b.yaml"]), &present));
+        assert!(!is_glob_expansion(&names(&["a/B.yaml", "a/a-b.yaml"]), &present));
+        assert_eq!(fully_listed_folders(&names(&["output", "Cargo.toml"])), ["output"]);
     }
 
     #[test]
-    fn stdin_is_known_by_its_first_letter() {
+    fn stdin_format_is_detected_from_its_first_character() {
         assert!(is_like_a_scenario("// a\n\n(title: \"x\")"));
         assert!(!is_like_a_scenario("apiVersion: v1\n"));
     }
 
     #[test]
-    fn a_sealed_shelf_knows_its_own_texts_only_and_remembers_what_was_read() {
-        let shelf = Shelf::sealed(OrderedMap::from([("a".to_owned(), "1".to_owned())]));
-        assert_eq!(shelf.read("a").as_deref(), Ok("1"));
-        assert_eq!(shelf.read("scenarios/node-failure.ron"), Err(ReadError::NotFound));
-        assert_eq!(shelf.read_so_far().len(), 1);
+    fn sealed_sources_read_only_their_texts_and_record_reads() {
+        let sources = InputSources::sealed(OrderedMap::from([("a".to_owned(), "1".to_owned())]));
+        assert_eq!(sources.read("a").as_deref(), Ok("1"));
+        assert_eq!(sources.read("scenarios/node-failure.ron"), Err(ReadError::NotFound));
+        assert_eq!(sources.read_so_far().len(), 1);
     }
 }

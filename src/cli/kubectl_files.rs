@@ -10,27 +10,27 @@ use crate::scenario::limits::OBJECT_BYTES;
 use crate::scenario::load::is_manifest;
 
 use crate::cli::editor_command;
-use crate::cli::environment::variable;
+use crate::cli::environment::env_var;
 use crate::cli::output::{atomic_write, owner_only_file};
 use crate::cli::read_text_file;
 
-/// The names and contents of files, or kubectl's message.
-pub(in crate::cli) type Files = Result<Vec<(String, Vec<u8>)>, String>;
+/// The names and contents of files, or kubectl's error message.
+pub(in crate::cli) type KubectlFileResult = Result<Vec<(String, Vec<u8>)>, String>;
 
-pub(in crate::cli) fn unreadable(name: &str, why: &io::Error) -> String {
-    if why.kind() == ErrorKind::NotFound {
+pub(in crate::cli) fn read_error_message(name: &str, error: &io::Error) -> String {
+    if error.kind() == ErrorKind::NotFound {
         format!("the path {name:?} does not exist")
     } else {
-        format!("the path {name:?} cannot be accessed: {why}")
+        format!("the path {name:?} cannot be accessed: {error}")
     }
 }
 
-/// The manifests in a folder, sorted; any other name stands for itself.
-fn expanded(name: &str) -> Result<Vec<String>, String> {
+/// Expands a directory to its sorted manifests. Any other name is returned unchanged.
+fn expand_dir(name: &str) -> Result<Vec<String>, String> {
     if !Path::new(name).is_dir() {
         return Ok(vec![name.to_owned()]);
     }
-    let entries = std::fs::read_dir(name).map_err(|why| unreadable(name, &why))?;
+    let entries = std::fs::read_dir(name).map_err(|error| read_error_message(name, &error))?;
     let paths = entries.flatten().map(|entry| entry.path()).filter(|path| path.is_file());
     let mut names: Vec<String> = paths.map(|path| path.to_string_lossy().into_owned()).collect();
     names.retain(|name| is_manifest(name) == Some(true));
@@ -38,46 +38,46 @@ fn expanded(name: &str) -> Result<Vec<String>, String> {
     Ok(names)
 }
 
-/// What `-f` names: a file, or the manifests in a folder.
-pub(in crate::cli) fn manifests(name: &str) -> Files {
+/// Reads the target of `-f`: a file, or the manifests in a directory.
+pub(in crate::cli) fn read_manifest_files(name: &str) -> KubectlFileResult {
     if name.starts_with("http://") || name.starts_with("https://") {
         return Err(format!("unable to read URL {name:?}: download it and name the file"));
     }
-    let names = expanded(name)?;
+    let names = expand_dir(name)?;
     if names.is_empty() {
-        let endings = "[.json .yaml .yml]";
-        return Err(format!("error reading [{name}]: recognized file extensions are {endings}"));
+        let extensions = "[.json .yaml .yml]";
+        return Err(format!("error reading [{name}]: recognized file extensions are {extensions}"));
     }
     let read = |name: String| {
-        let text = read_text_file::read(&name).map_err(|why| unreadable(&name, &why))?;
+        let text =
+            read_text_file::read(&name).map_err(|error| read_error_message(&name, &error))?;
         Ok((name, text.into_bytes()))
     };
     names.into_iter().map(read).collect()
 }
 
-/// The bytes of a file.
-pub(in crate::cli) fn file(name: &str) -> Files {
+pub(in crate::cli) fn read_file(name: &str) -> KubectlFileResult {
     let mut bytes = Vec::new();
     let limited = File::open(name).map(|file| file.take(OBJECT_BYTES as u64 + 1));
     match limited.and_then(|mut file| file.read_to_end(&mut bytes)) {
         Ok(count) if count <= OBJECT_BYTES => Ok(vec![(name.to_owned(), bytes)]),
-        Ok(_) => Err(unreadable(name, &ErrorKind::FileTooLarge.into())),
-        Err(why) => Err(unreadable(name, &why)),
+        Ok(_) => Err(read_error_message(name, &ErrorKind::FileTooLarge.into())),
+        Err(error) => Err(read_error_message(name, &error)),
     }
 }
 
-/// A text after the user has edited it. The editor needs the terminal.
-pub(in crate::cli) fn edited(text: &str) -> Files {
-    let usual = if cfg!(windows) { "notepad" } else { "vi" };
-    let program = ["KUBE_EDITOR", "EDITOR"].into_iter().find_map(variable);
-    let program = program.unwrap_or_else(|| usual.to_owned());
+/// Opens `text` in the user's editor, which needs the terminal, and returns the result.
+pub(in crate::cli) fn edit_text(text: &str) -> KubectlFileResult {
+    let default = if cfg!(windows) { "notepad" } else { "vi" };
+    let program = ["KUBE_EDITOR", "EDITOR"].into_iter().find_map(env_var);
+    let program = program.unwrap_or_else(|| default.to_owned());
     let path =
         atomic_write::temporary_name(&std::env::temp_dir().join("edit")).with_extension("yaml");
     let name = path.to_string_lossy().into_owned();
     owner_only_file::create_in_place(&path, text.as_bytes())
-        .map_err(|why| unreadable(&name, &why))?;
+        .map_err(|error| read_error_message(&name, &error))?;
     let files = match editor_command::command(&program, &name).status() {
-        Ok(status) if status.success() => manifests(&name),
+        Ok(status) if status.success() => read_manifest_files(&name),
         Ok(_) => Err(format!("there was a problem with the editor {program:?}")),
         Err(_) => Err(format!("unable to launch the editor {program:?}")),
     };

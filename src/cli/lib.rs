@@ -1,8 +1,8 @@
 //! The command-line interface: takes arguments and produces a narration, a verdict and an exit
 //! code.
 //!
-//! The only module that accesses the terminal, files and the environment. Results go to stdout,
-//! talk to stderr; nothing here decides anything of a run.
+//! This is the only module that accesses the terminal, files and the environment. Results go to stdout and
+//! messages to stderr. Nothing here affects the outcome of a run.
 //!
 //! A module imports only modules that come after it in this table. `tests/architecture.rs` checks this.
 //!
@@ -70,26 +70,27 @@ use std::process::ExitCode;
 use crate::narration::{expectations, number_format, object_state, observed_values};
 use crate::texts::Lang;
 
-use commands::argument_parsing::{self, Words};
-use exit_codes::Exit;
-use output::console::Screen;
+use commands::argument_parsing::{self, ParsedCommandLine};
+use exit_codes::CliExit;
+use output::console::CliScreen;
 
-/// Reads the command line, does what it says, gives the exit code.
+/// Parses the command line, runs the command and returns its exit code.
 #[must_use]
 pub fn main() -> ExitCode {
-    let words: Vec<String> = environment::words();
-    let lang = environment::language(&words);
-    panic_hook::install_hook(lang, commands::storm::how_to_repeat);
-    tui::exit_signals::survive_file_size_limit();
-    windows_support::with_usual_stack(|| begin(&words, lang)).into()
+    let args: Vec<String> = environment::command_line_args();
+    let lang = environment::detect_language(&args);
+    panic_hook::install_hook(lang, commands::storm::reproduction_hint);
+    tui::exit_signals::ignore_sigxfsz();
+    windows_support::with_large_stack(|| dispatch(&args, lang)).into()
 }
 
-fn begin(words: &[String], lang: Lang) -> Exit {
-    let Words { verb, matches, look, course, catalog } = match argument_parsing::read(words, lang) {
-        Ok(read) => read,
-        Err(exit) => return exit,
-    };
-    let mut screen = Screen::new(lang, look);
+fn dispatch(args: &[String], lang: Lang) -> CliExit {
+    let ParsedCommandLine { verb, matches, output, course, catalog } =
+        match argument_parsing::parse_command_line(args, lang) {
+            Ok(parsed) => parsed,
+            Err(exit) => return exit,
+        };
+    let mut screen = CliScreen::new(lang, output);
     screen.catalog = catalog;
     screen.course.clone_from(&course);
     if let Some(Err(exit)) =

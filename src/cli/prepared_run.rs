@@ -8,32 +8,31 @@ use crate::scenario::{Overrides, Plan};
 use crate::texts::escaping::shell_word as quoted;
 
 use crate::cli::catalog_option;
-use crate::cli::input_sources::Shelf;
+use crate::cli::input_sources::InputSources;
 
-/// A plan, and all that is known about where it came from.
+/// A loaded plan with its inputs.
 #[derive(Debug)]
-pub(super) struct Prepared {
-    /// The plan.
+pub(super) struct PreparedPlan {
     pub(super) plan: Arc<Plan>,
     /// The names that were loaded.
     pub(super) names: Vec<String>,
-    /// What stood in place of the files' words.
+    /// The command-line overrides that were applied.
     pub(super) overrides: Overrides,
-    /// The texts.
-    pub(super) shelf: Shelf,
+    pub(super) sources: InputSources,
     /// Warnings and notes.
     pub(super) remarks: Vec<String>,
 }
 
-impl Prepared {
-    /// The command that plays the same again.
-    pub(super) fn again(&self, seed: u64) -> String {
-        again(&self.names, &self.overrides, seed) + &catalog_option::options(&self.shelf.catalog)
+impl PreparedPlan {
+    /// The command line that reproduces this run.
+    pub(super) fn rerun_command(&self, seed: u64) -> String {
+        rerun_command(&self.names, &self.overrides, seed)
+            + &catalog_option::format_options(&self.sources.catalog)
     }
 }
 
-/// The command that plays the same again.
-pub(super) fn again(names: &[String], overrides: &Overrides, seed: u64) -> String {
+/// The command line that reproduces a run.
+pub(super) fn rerun_command(names: &[String], overrides: &Overrides, seed: u64) -> String {
     command_line("run", names, overrides, &format!("--seed {seed}"))
 }
 
@@ -44,28 +43,28 @@ pub(super) fn command_line(
     overrides: &Overrides,
     options: &str,
 ) -> String {
-    let mut words = vec!["prova".to_owned(), verb.to_owned()];
+    let mut args = vec!["prova".to_owned(), verb.to_owned()];
     let folder_of = |name: &String| {
-        let lies_there = |own: &&String| {
-            !own.is_empty() && Path::new(name).parent() == Some(Path::new(own.as_str()))
+        let is_parent = |folder: &&String| {
+            !folder.is_empty() && Path::new(name).parent() == Some(Path::new(folder.as_str()))
         };
-        overrides.folders.iter().find(lies_there)
+        overrides.folders.iter().find(is_parent)
     };
-    for files in
-        names.chunk_by(|one, other| folder_of(one).is_some_and(|own| folder_of(other) == Some(own)))
-    {
+    for files in names.chunk_by(|name, other| {
+        folder_of(name).is_some_and(|folder| folder_of(other) == Some(folder))
+    }) {
         let name = files.first().map(|name| folder_of(name).unwrap_or(name));
-        words.extend(name.map(|name| match name.strip_prefix(KUSTOMIZED) {
+        args.extend(name.map(|name| match name.strip_prefix(KUSTOMIZED) {
             Some(folder) => format!("-k {}", quoted(folder)),
             None => quoted(name),
         }));
     }
-    words.push(options.to_owned());
-    words.extend(overrides.nodes.map(|nodes| format!("--nodes {nodes}")));
-    words.extend(overrides.until.iter().map(|until| format!("--until {}", quoted(until))));
-    words.extend(overrides.settings.iter().map(|set| format!("--set {}", quoted(set))));
-    words.extend(overrides.namespaces.then(|| "--create-namespace".to_owned()));
-    words.join(" ")
+    args.push(options.to_owned());
+    args.extend(overrides.nodes.map(|nodes| format!("--nodes {nodes}")));
+    args.extend(overrides.until.iter().map(|until| format!("--until {}", quoted(until))));
+    args.extend(overrides.settings.iter().map(|set| format!("--set {}", quoted(set))));
+    args.extend(overrides.namespaces.then(|| "--create-namespace".to_owned()));
+    args.join(" ")
 }
 
 #[cfg(test)]
@@ -73,15 +72,15 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_same_run_is_one_command_away() {
+    fn rerun_command_reproduces_inputs_and_overrides() {
         let overrides = Overrides { nodes: Some(4), namespaces: true, ..Overrides::default() };
         let files = ["my shop.yaml".to_owned(), "kustomize://shop/prod".to_owned()];
         let command = "prova run 'my shop.yaml' -k shop/prod --seed 7 --nodes 4 --create-namespace";
-        assert_eq!(again(&files, &overrides, 7), command);
+        assert_eq!(rerun_command(&files, &overrides, 7), command);
         let folders = vec!["setup/".to_owned(), ".".to_owned(), String::new()];
         let files = ["setup/a.yaml", "setup/b.yaml", "./c.yaml", "./d.yaml", "e.yaml", "f.yaml"];
         let files = files.map(str::to_owned);
-        let command = again(&files, &Overrides { folders, ..Overrides::default() }, 1);
+        let command = rerun_command(&files, &Overrides { folders, ..Overrides::default() }, 1);
         assert_eq!(command, "prova run setup/ . e.yaml f.yaml --seed 1");
     }
 }

@@ -1,4 +1,4 @@
-//! Reads a user's file or pipe as text, in any accepted encoding and within the limit of size.
+//! Reads a user's file or pipe as text, in any supported encoding and up to a size limit.
 
 use std::fmt;
 use std::fs::File;
@@ -10,7 +10,7 @@ use crate::scenario::text_encoding::{Decoded, decode};
 use crate::texts::diagnostics::input::Input;
 use crate::texts::{Key as _, Lang};
 
-/// The limit that ended a reading, inside an [`Error`].
+/// An exceeded size limit, wrapped in an [`Error`].
 #[derive(Debug)]
 struct TooLarge(Input, usize);
 
@@ -28,30 +28,30 @@ impl fmt::Display for TooLarge {
 
 impl std::error::Error for TooLarge {}
 
-fn too_large(words: Input, most: usize) -> Error {
-    Error::new(ErrorKind::FileTooLarge, TooLarge(words, most))
+fn too_large(message: Input, max: usize) -> Error {
+    Error::new(ErrorKind::FileTooLarge, TooLarge(message, max))
 }
 
-/// The limit that `why` is about, as words.
-pub(super) fn limit(why: &Error, lang: Lang) -> Option<String> {
-    Some(why.get_ref()?.downcast_ref::<TooLarge>()?.text(lang))
+/// The localized message, if `error` is an exceeded size limit.
+pub(super) fn size_limit_message(error: &Error, lang: Lang) -> Option<String> {
+    Some(error.get_ref()?.downcast_ref::<TooLarge>()?.text(lang))
 }
 
-/// The text of a file; in place of [`std::fs::read_to_string`].
+/// Reads a file as text. Use this instead of [`std::fs::read_to_string`].
 ///
-/// Errors: the system's reason, or a limit.
+/// Errors: any I/O error, or an exceeded size limit.
 pub(super) fn read(path: impl AsRef<Path>) -> Result<String> {
-    decoded(path).map(|decoded| decoded.text)
+    read_decoded(path).map(|decoded| decoded.text)
 }
 
 /// The text of a file with its encoding.
 ///
-/// Errors: the system's reason, or a limit.
-pub(super) fn decoded(path: impl AsRef<Path>) -> Result<Decoded> {
+/// Errors: any I/O error, or an exceeded size limit.
+pub(super) fn read_decoded(path: impl AsRef<Path>) -> Result<Decoded> {
     let file = File::open(path)?;
     let metadata = file.metadata()?;
     if !metadata.is_file() {
-        return stream(file);
+        return read_stream(file);
     }
     let size = usize::try_from(metadata.len()).ok().filter(|size| *size <= FILE_BYTES);
     let size = size.ok_or_else(|| too_large(Input::FileTooLarge, FILE_BYTES))?;
@@ -63,17 +63,17 @@ pub(super) fn decoded(path: impl AsRef<Path>) -> Result<Decoded> {
 
 /// The text of the standard input with its encoding.
 ///
-/// Errors: the system's reason, or a limit.
+/// Errors: any I/O error, or an exceeded size limit.
 pub(super) fn stdin() -> Result<Decoded> {
-    stream(std::io::stdin().lock())
+    read_stream(std::io::stdin().lock())
 }
 
-/// A pipe or a device has no size, and may have no end: it is looked at piece by piece.
-fn stream(mut from: impl Read) -> Result<Decoded> {
+/// Reads in chunks, because a pipe or device has no size and may never end.
+fn read_stream(mut reader: impl Read) -> Result<Decoded> {
     let mut bytes = Vec::new();
     loop {
         let start = bytes.len();
-        let count = from.by_ref().take(OBJECT_BYTES as u64).read_to_end(&mut bytes)?;
+        let count = reader.by_ref().take(OBJECT_BYTES as u64).read_to_end(&mut bytes)?;
         if bytes.len() > FILE_BYTES {
             return Err(too_large(Input::FileTooLarge, FILE_BYTES));
         }

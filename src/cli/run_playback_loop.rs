@@ -1,74 +1,78 @@
-//! Advances a run from mark to mark and passes every new fact to its readers.
+//! Advances a run from checkpoint to checkpoint and passes every new fact to its readers.
 
 use crate::kernel::SimTime;
 use crate::lab::{CHECKPOINT_EVERY, Checkpoint, Run, checkpoint};
 use crate::observe::FactId;
 use crate::observe::Observation;
 
-use super::output::progress::Progress;
+use super::output::progress::ProgressIndicator;
 
-/// Somebody who reads while a run plays.
-pub(super) trait Reader {
-    /// A fact is new.
-    fn fact(&mut self, id: FactId, seen: &Observation);
+/// Receives the facts and checkpoints of a run as it advances.
+pub(super) trait RunReader {
+    /// Called for each new fact.
+    fn on_fact(&mut self, id: FactId, observation: &Observation);
 
-    /// A mark is reached: everything before it was told.
-    fn mark(&mut self, run: &Run, checkpoint: &Checkpoint);
+    /// Called at each checkpoint, after all earlier facts were delivered.
+    fn on_checkpoint(&mut self, run: &Run, checkpoint: &Checkpoint);
 
-    /// All readers have passed a mark.
-    fn after_mark(&mut self, _run: &mut Run) {}
+    /// Called after all readers have handled a checkpoint.
+    fn after_checkpoint(&mut self, _run: &mut Run) {}
 
-    /// Nobody wants more.
-    fn enough(&self) -> bool {
+    /// Whether this reader needs no more input.
+    fn is_done(&self) -> bool {
         false
     }
 }
 
-/// Plays to the end of the plan, or to `until` before it.
-pub(super) fn play(
+/// Runs to the end of the plan, or to `until` if that is earlier.
+pub(super) fn advance_run(
     run: &mut Run,
     until: Option<SimTime>,
-    readers: &mut [&mut dyn Reader],
-    progress: &Progress,
+    readers: &mut [&mut dyn RunReader],
+    progress: &ProgressIndicator,
 ) {
     let end = until.unwrap_or(run.plan().until).min(run.plan().until);
-    let mut told = 0;
-    let mut mark = SimTime::ZERO + CHECKPOINT_EVERY;
+    let mut delivered = 0;
+    let mut next = SimTime::ZERO + CHECKPOINT_EVERY;
     loop {
-        let at = mark.min(end);
+        let at = next.min(end);
         progress.show_time(run.now(), end);
         run.play_until(at);
-        if let Some(seen) = run.seen() {
-            told = tell(seen, told, readers);
+        if let Some(observation) = run.seen() {
+            delivered = deliver_facts(observation, delivered, readers);
         }
         let stamp = checkpoint(run);
-        readers.iter_mut().for_each(|reader| reader.mark(run, &stamp));
-        readers.iter_mut().for_each(|reader| reader.after_mark(run));
-        let enough = !readers.is_empty() && readers.iter().all(|reader| reader.enough());
-        if at == end || enough {
+        readers.iter_mut().for_each(|reader| reader.on_checkpoint(run, &stamp));
+        readers.iter_mut().for_each(|reader| reader.after_checkpoint(run));
+        let is_done = !readers.is_empty() && readers.iter().all(|reader| reader.is_done());
+        if at == end || is_done {
             return;
         }
-        mark += CHECKPOINT_EVERY;
+        next += CHECKPOINT_EVERY;
     }
 }
 
-fn tell(seen: &Observation, told: u32, readers: &mut [&mut dyn Reader]) -> u32 {
-    let all = u32::try_from(seen.facts.len()).unwrap_or(u32::MAX);
-    for id in (told..all).map(FactId) {
-        readers.iter_mut().for_each(|reader| reader.fact(id, seen));
+fn deliver_facts(
+    observation: &Observation,
+    delivered: u32,
+    readers: &mut [&mut dyn RunReader],
+) -> u32 {
+    let total = u32::try_from(observation.facts.len()).unwrap_or(u32::MAX);
+    for id in (delivered..total).map(FactId) {
+        readers.iter_mut().for_each(|reader| reader.on_fact(id, observation));
     }
-    all
+    total
 }
 
-/// Lets a long run drop the facts that the other readers have seen. None of them may need causes.
+/// Drops delivered facts to save memory in long runs. Use it only if no reader needs causes.
 pub(super) struct ForgetFacts;
 
-impl Reader for ForgetFacts {
-    fn fact(&mut self, _id: FactId, _seen: &Observation) {}
+impl RunReader for ForgetFacts {
+    fn on_fact(&mut self, _id: FactId, _observation: &Observation) {}
 
-    fn mark(&mut self, _run: &Run, _checkpoint: &Checkpoint) {}
+    fn on_checkpoint(&mut self, _run: &Run, _checkpoint: &Checkpoint) {}
 
-    fn after_mark(&mut self, run: &mut Run) {
+    fn after_checkpoint(&mut self, run: &mut Run) {
         run.forget_facts();
     }
 }

@@ -20,74 +20,74 @@ use crate::texts::diagnostics::unreadable_files as file_texts;
 use crate::texts::minor_commands::Commands;
 
 use super::catalog_option;
-use super::exit_codes::Exit;
-use super::input_sources::{Shelf, whole_folders};
-use super::output::console::Screen;
-use super::output::progress::Progress;
-use crate::cli::prepared_run::Prepared;
+use super::exit_codes::CliExit;
+use super::input_sources::{InputSources, fully_listed_folders};
+use super::output::console::CliScreen;
+use super::output::progress::ProgressIndicator;
+use crate::cli::prepared_run::PreparedPlan;
 use crate::cli::reports::output_files::is_recording;
 
-/// Loads what a person named; findings are shown.
+/// Loads a plan from command-line arguments, printing diagnostics on failure.
 ///
 /// Errors: the exit code, after the reason was shown.
-pub(super) fn load_given(
-    given: &[String],
+pub(super) fn load_inputs(
+    inputs: &[String],
     overrides: &Overrides,
     json: bool,
-    screen: &mut Screen,
-) -> Result<Prepared, Exit> {
-    let given = &super::windows_support::input_files(given);
-    let mut shelf = Shelf::new(screen.lang);
+    screen: &mut CliScreen,
+) -> Result<PreparedPlan, CliExit> {
+    let inputs = &super::windows_support::input_files(inputs);
+    let mut sources = InputSources::new(screen.lang);
     let resolved = catalog_option::files(&screen.catalog, screen.lang).and_then(|files| {
-        shelf.catalog = files;
-        shelf.resolve(given, screen.lang)
+        sources.catalog = files;
+        sources.resolve(inputs, screen.lang)
     });
     let names = match resolved {
         Ok(names) => names,
-        Err(unusable) => {
-            screen.complain(&format!("{}: {}", Talk::Error.text(screen.lang), unusable.0));
-            return Err(Exit::Files);
+        Err(error) => {
+            screen.error(&format!("{}: {}", Talk::Error.text(screen.lang), error.0));
+            return Err(CliExit::Io);
         }
     };
-    let overrides = Overrides { folders: whole_folders(given), ..overrides.clone() };
-    load_named(names, &overrides, shelf, json, screen).inspect_err(|_| {
-        if let Some(file) = given.iter().find(|name| is_recording(name)) {
-            screen.complain(&Commands::ReplayHint.fill(screen.lang, &[("file", file)]));
+    let overrides = Overrides { folders: fully_listed_folders(inputs), ..overrides.clone() };
+    load_resolved(names, &overrides, sources, json, screen).inspect_err(|_| {
+        if let Some(file) = inputs.iter().find(|name| is_recording(name)) {
+            screen.error(&Commands::ReplayHint.fill(screen.lang, &[("file", file)]));
         }
     })
 }
 
-/// Loads by names that a load understands.
+/// Loads a plan from names that are already resolved.
 ///
 /// Errors: the exit code, after the reason was shown.
-pub(super) fn load_named(
+pub(super) fn load_resolved(
     names: Vec<String>,
     overrides: &Overrides,
-    mut shelf: Shelf,
+    mut sources: InputSources,
     json: bool,
-    screen: &mut Screen,
-) -> Result<Prepared, Exit> {
+    screen: &mut CliScreen,
+) -> Result<PreparedPlan, CliExit> {
     let lang = screen.lang;
-    let words: Vec<&str> = names.iter().map(String::as_str).collect();
+    let paths: Vec<&str> = names.iter().map(String::as_str).collect();
     screen.is_json = json;
-    let progress = Progress::begin(Talk::Loading, screen);
-    shelf.progress = progress.line.clone();
-    let loaded = load(&words, overrides, &shelf);
+    let progress = ProgressIndicator::start(Talk::Loading, screen);
+    sources.progress = progress.line.clone();
+    let loaded = load(&paths, overrides, &sources);
     drop(progress);
-    let (found, files) = (&loaded.diagnostics, &loaded.files);
+    let (diagnostics, files) = (&loaded.diagnostics, &loaded.files);
     let Some(mut plan) = loaded.value else {
-        show_errors(found, files, json, screen);
-        return Err(exit_of(found, files, &names));
+        show_errors(diagnostics, files, json, screen);
+        return Err(load_exit_code(diagnostics, files, &names));
     };
-    let mut remarks = super::output::folded_diagnostics::lines(found, files, lang);
-    remarks.extend(from_inside(&plan, lang));
-    remarks.extend(one_by_one(&plan, lang));
+    let mut remarks = super::output::folded_diagnostics::format_lines(diagnostics, files, lang);
+    remarks.extend(in_cluster_clients_note(&plan, lang));
+    remarks.extend(sequential_apply_note(&plan, lang));
     Texts::of(lang).put_into(&mut plan);
-    Ok(Prepared { plan: Arc::new(plan), names, overrides: overrides.clone(), shelf, remarks })
+    Ok(PreparedPlan { plan: Arc::new(plan), names, overrides: overrides.clone(), sources, remarks })
 }
 
-/// Clients that nobody placed begin inside where their Service has no door to the outside.
-fn from_inside(plan: &Plan, lang: Lang) -> Option<String> {
+/// Notes the clients without a location that start inside the cluster, because their Service is not exposed.
+fn in_cluster_clients_note(plan: &Plan, lang: Lang) -> Option<String> {
     let clients: Vec<String> = plan
         .clients_inside()
         .map(|client| {
@@ -98,50 +98,60 @@ fn from_inside(plan: &Plan, lang: Lang) -> Option<String> {
     (!clients.is_empty()).then(|| Talk::FromInside.fill(lang, &args))
 }
 
-/// Arguments that are applied one after the other, where a single `kubectl apply` would fail.
-fn one_by_one(plan: &Plan, lang: Lang) -> Option<String> {
+/// Notes that the arguments are applied one at a time, because a single `kubectl apply` would fail.
+fn sequential_apply_note(plan: &Plan, lang: Lang) -> Option<String> {
     let args = [("count", (plan.further.len() + 1).to_string())];
     (!plan.further.is_empty()).then(|| Talk::OneByOne.fill(lang, &args))
 }
 
-/// A file of the command line that cannot be read is file trouble, not an invalid scenario.
-fn exit_of(found: &[Diagnostic], files: &Files, names: &[String]) -> Exit {
+/// An unreadable file on the command line is an I/O error, not an invalid scenario.
+fn load_exit_code(diagnostics: &[Diagnostic], files: &Files, names: &[String]) -> CliExit {
     let unreadable = [&file_texts::FILE_NOT_FOUND, &file_texts::FILE_UNREADABLE];
-    let about_named = |one: &Diagnostic| {
-        let file = files.get(one.place.file);
-        unreadable.iter().any(|code| std::ptr::eq(one.code, *code))
+    let is_unreadable_input = |diagnostic: &Diagnostic| {
+        let file = files.get(diagnostic.place.file);
+        unreadable.iter().any(|code| std::ptr::eq(diagnostic.code, *code))
             && file.is_some_and(|file| file.text.is_empty() && names.contains(&file.name))
     };
-    if found.iter().any(about_named) { Exit::Files } else { Exit::Invalid }
+    if diagnostics.iter().any(is_unreadable_input) { CliExit::Io } else { CliExit::Invalid }
 }
 
-/// Every finding: as JSON on stdout, or as text on stderr.
-pub(super) fn show_errors(found: &[Diagnostic], files: &Files, json: bool, screen: &mut Screen) {
+/// Prints the diagnostics as JSON on stdout, or as text on stderr.
+pub(super) fn show_errors(
+    diagnostics: &[Diagnostic],
+    files: &Files,
+    json: bool,
+    screen: &mut CliScreen,
+) {
     let lang = screen.lang;
-    // Errors last and whole: they are what must be read. Remarks would only hide them.
-    let errors: Vec<Diagnostic> =
-        found.iter().filter(|one| one.severity != Severity::Note).cloned().collect();
-    let text = super::output::folded_diagnostics::blocks(&errors, files, lang);
+    // Omit notes, which would only obscure the errors.
+    let errors: Vec<Diagnostic> = diagnostics
+        .iter()
+        .filter(|diagnostic| diagnostic.severity != Severity::Note)
+        .cloned()
+        .collect();
+    let text = super::output::folded_diagnostics::format_blocks(&errors, files, lang);
     if json {
-        let all: Vec<Value> =
-            found.iter().map(|one| render_diagnostics::to_json(one, files, lang)).collect();
-        screen.line(&Value::Array(all).to_string());
+        let values: Vec<Value> = diagnostics
+            .iter()
+            .map(|diagnostic| render_diagnostics::to_json(diagnostic, files, lang))
+            .collect();
+        screen.line(&Value::Array(values).to_string());
         screen.errors.push(text);
     } else {
-        screen.complain(&text);
+        screen.error(&text);
     }
 }
 
-/// Begins the run of a plan.
+/// Starts a run of the plan.
 ///
 /// Errors: the exit code, after the reason was shown.
-pub(super) fn begin(staged: &Prepared, screen: &mut Screen) -> Result<Run, Exit> {
-    let progress = Progress::begin(Talk::Starting, screen);
-    let run = Run::new(staged.plan.clone(), Options::default());
+pub(super) fn start_run(prepared: &PreparedPlan, screen: &mut CliScreen) -> Result<Run, CliExit> {
+    let progress = ProgressIndicator::start(Talk::Starting, screen);
+    let run = Run::new(prepared.plan.clone(), Options::default());
     drop(progress);
-    run.map_err(|why| {
-        let reason = Talk::CannotBuild.fill(screen.lang, &[("reason", why.to_string())]);
-        screen.complain(&format!("{}: {reason}", Talk::Error.text(screen.lang)));
-        Exit::Invalid
+    run.map_err(|error| {
+        let reason = Talk::CannotBuild.fill(screen.lang, &[("reason", error.to_string())]);
+        screen.error(&format!("{}: {reason}", Talk::Error.text(screen.lang)));
+        CliExit::Invalid
     })
 }

@@ -1,7 +1,7 @@
 //! The options that several commands share, and functions that read parsed arguments.
 //!
-//! The readers accept a name that the command does not define: `prova` alone runs `run` or
-//! `dashboard` with the matches of the top level.
+//! The getters accept options that the command does not define, because plain `prova` passes the top-level
+//! matches to `run` or `dashboard`.
 
 use clap::{Arg, ArgAction, ArgMatches};
 
@@ -10,16 +10,18 @@ use crate::scenario::load::KUSTOMIZED;
 use crate::texts::cli::Help;
 use crate::texts::{Key as _, Lang};
 
-use super::clap_command_tree::{choices, described, flag, many, number, option, place};
+use super::clap_command_tree::{
+    choices, flag, number, option, option_help, repeatable, value_name,
+};
 use super::input_sources;
 use crate::cli::bug_option;
 
 /// The options that override a scenario's fields; [`overrides`] reads them.
 pub(super) fn override_args(lang: Lang) -> [Arg; 6] {
-    let bug = many(lang, ("bug", "kusur"), "AD", Help::Bug);
+    let bug = repeatable(lang, ("bug", "kusur"), "AD", Help::Bug);
     let help = format!(
         "{}: {}",
-        described(lang, Help::Bug, Some("kusur")),
+        option_help(lang, Help::Bug, Some("kusur")),
         bug_option::names().join(", ")
     );
     [
@@ -27,18 +29,19 @@ pub(super) fn override_args(lang: Lang) -> [Arg; 6] {
         number(lang, ("seed", "tohum"), Help::Seed),
         number(lang, ("nodes", "dugum"), Help::Nodes),
         option(lang, ("until", "bitis"), "10m", Help::Until),
-        many(lang, ("set", "ayar"), "AD=DEĞER", Help::Set).allow_hyphen_values(true),
+        repeatable(lang, ("set", "ayar"), "AD=DEĞER", Help::Set).allow_hyphen_values(true),
         bug.help(help).value_parser(bug_option::names()).hide_possible_values(true),
     ]
 }
 
 /// `-k`; [`files`] reads it.
 pub(super) fn kustomize_arg(lang: Lang) -> Arg {
-    let arg = Arg::new("kustomize").short('k').long("kustomize").value_name(place(lang, "KLASÖR"));
+    let arg =
+        Arg::new("kustomize").short('k').long("kustomize").value_name(value_name(lang, "KLASÖR"));
     arg.action(ArgAction::Append).help(Help::Kustomize.text(lang))
 }
 
-/// Where the dashboard opens and how it looks.
+/// The options for the dashboard's start time, lesson and appearance.
 pub(super) fn display_args(lang: Lang) -> [Arg; 4] {
     let [theme, ascii] = theme_args(lang);
     [
@@ -81,7 +84,7 @@ pub(super) fn files(matches: &ArgMatches) -> Vec<String> {
 /// The inputs, or the default scenario if there are none.
 pub(super) fn files_or_default(matches: &ArgMatches) -> Vec<String> {
     let files = files(matches);
-    if files.is_empty() { vec![input_sources::DEFAULT.to_owned()] } else { files }
+    if files.is_empty() { vec![input_sources::DEFAULT_SCENARIO.to_owned()] } else { files }
 }
 
 pub(super) fn is_set(matches: &ArgMatches, name: &str) -> bool {
@@ -97,6 +100,6 @@ pub(super) fn text(matches: &ArgMatches, name: &str) -> Option<String> {
 }
 
 pub(super) fn texts(matches: &ArgMatches, name: &str) -> Vec<String> {
-    let found = matches.try_get_many::<String>(name).ok().flatten();
-    found.map(|values| values.cloned().collect()).unwrap_or_default()
+    let values = matches.try_get_many::<String>(name).ok().flatten();
+    values.map(|values| values.cloned().collect()).unwrap_or_default()
 }

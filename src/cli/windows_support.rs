@@ -1,4 +1,4 @@
-//! What Windows leaves to the program: wildcards, the words of a command, `PATHEXT`, the stack.
+//! Windows support: wildcard expansion, command splitting, `PATHEXT` and the stack size.
 //!
 //! The logic does not depend on the platform, so that it is tested on every one.
 
@@ -8,11 +8,11 @@ use glob::{MatchOptions, glob_with};
 
 use crate::scenario::normalize_windows_paths::with_slashes;
 
-/// The stack of the main thread on Linux and macOS, for which the limits on nesting are set.
+/// The main thread's stack size on Linux and macOS, which the nesting limits assume.
 const STACK_BYTES: usize = 8 << 20;
 
-/// Runs the program on a stack of the usual size; the main thread of Windows has an eighth of it.
-pub(super) fn with_usual_stack<T: Send>(program: impl Fn() -> T + Sync) -> T {
+/// Runs `program` with an 8 MiB stack. The main thread on Windows has only 1 MiB.
+pub(super) fn with_large_stack<T: Send>(program: impl Fn() -> T + Sync) -> T {
     if !cfg!(windows) {
         return program();
     }
@@ -27,15 +27,15 @@ pub(super) fn with_usual_stack<T: Send>(program: impl Fn() -> T + Sync) -> T {
 /// The input files of a command line as a Unix shell would have passed them.
 ///
 /// Other arguments are not expanded: `*` is also a verb and a resource in `who-can`.
-pub(super) fn input_files(given: &[String]) -> Vec<String> {
+pub(super) fn input_files(args: &[String]) -> Vec<String> {
     if !cfg!(windows) {
-        return given.to_vec();
+        return args.to_vec();
     }
-    given.iter().flat_map(|name| expanded(name)).collect()
+    args.iter().flat_map(|name| expand_glob(name)).collect()
 }
 
-/// The files that `*` and `?` stand for, sorted; the name itself if there are none.
-fn expanded(name: &str) -> Vec<String> {
+/// Expands `*` and `?` to a sorted list of files. Returns the name itself if nothing matches.
+fn expand_glob(name: &str) -> Vec<String> {
     let name = with_slashes(name);
     if !name.contains(['*', '?']) || name.contains("://") {
         return vec![name];
@@ -47,32 +47,36 @@ fn expanded(name: &str) -> Vec<String> {
     };
     // A bracket is an ordinary character on Windows.
     let paths = glob_with(&name.replace('[', "[[]"), options).into_iter().flatten().flatten();
-    let mut found: Vec<String> = paths.filter_map(|path| path.to_str().map(with_slashes)).collect();
-    found.sort_unstable();
-    if found.is_empty() { vec![name] } else { found }
+    let mut matches: Vec<String> =
+        paths.filter_map(|path| path.to_str().map(with_slashes)).collect();
+    matches.sort_unstable();
+    if matches.is_empty() { vec![name] } else { matches }
 }
 
-/// The words of a command such as `"C:\Program Files\Vim\gvim.exe" -f`.
-pub(super) fn words(command: &str) -> Vec<String> {
+/// Splits a command such as `"C:\Program Files\Vim\gvim.exe" -f` into arguments.
+pub(super) fn split_command(command: &str) -> Vec<String> {
     let mut quoted = false;
-    let separates = |letter: char| {
-        quoted ^= letter == '"';
-        letter.is_whitespace() && !quoted
+    let is_separator = |ch: char| {
+        quoted ^= ch == '"';
+        ch.is_whitespace() && !quoted
     };
-    command.split(separates).filter(|word| !word.is_empty()).map(|it| it.replace('"', "")).collect()
+    command
+        .split(is_separator)
+        .filter(|word| !word.is_empty())
+        .map(|word| word.replace('"', ""))
+        .collect()
 }
 
-/// The file that a command's name stands for. The standard library tries only `.exe`, but `code`
-/// is `code.cmd`.
-pub(super) fn program(name: &str, folders: &[PathBuf], extensions: &str) -> Option<PathBuf> {
+/// Finds a command's executable. The standard library tries only `.exe`, but `code` is `code.cmd`.
+pub(super) fn find_program(name: &str, folders: &[PathBuf], extensions: &str) -> Option<PathBuf> {
     let extensions = extensions.to_ascii_lowercase();
     let names: Vec<String> =
-        extensions.split_terminator(';').map(|it| format!("{name}{it}")).collect();
+        extensions.split_terminator(';').map(|extension| format!("{name}{extension}")).collect();
     let mut files = folders.iter().flat_map(|folder| names.iter().map(|name| folder.join(name)));
     files.find(|file| file.is_file())
 }
 
-/// Whether this is a console of Windows that shows colours; the first call switches them on.
+/// Whether this is a Windows console with color support. The first call enables it.
 pub(super) fn has_colour_console() -> bool {
     #[cfg(windows)]
     return crossterm::ansi_support::supports_ansi();
@@ -85,7 +89,7 @@ mod tests {
     use super::*;
 
     /// A new folder with these empty files.
-    fn folder(name: &str, files: &[&str]) -> PathBuf {
+    fn temp_dir_with(name: &str, files: &[&str]) -> PathBuf {
         let folder = std::env::temp_dir().join(format!("prova-{name}-{}", std::process::id()));
         std::fs::create_dir(&folder).unwrap();
         for file in files {
@@ -95,31 +99,35 @@ mod tests {
     }
 
     #[test]
-    fn wildcards_stand_for_the_files_that_match_and_else_for_themselves() {
-        let folder = folder("[wildcards]", &["b.ron", "a.RON", ".hidden.ron", "c.yaml"]);
-        let place = with_slashes(folder.to_str().unwrap());
-        let [all, one, none] =
-            ["*.ron", "?.yaml", "*.json"].map(|it| expanded(&format!(r"{place}\{it}")));
+    fn wildcards_expand_to_matching_files_or_stay_literal() {
+        let folder = temp_dir_with("[wildcards]", &["b.ron", "a.RON", ".hidden.ron", "c.yaml"]);
+        let dir = with_slashes(folder.to_str().unwrap());
+        let [scenarios, manifests, unmatched] =
+            ["*.ron", "?.yaml", "*.json"].map(|pattern| expand_glob(&format!(r"{dir}\{pattern}")));
         std::fs::remove_dir_all(&folder).unwrap();
-        assert_eq!(all, [format!("{place}/a.RON"), format!("{place}/b.ron")]);
-        assert_eq!(one, [format!("{place}/c.yaml")]);
-        assert_eq!(none, [format!("{place}/*.json")]);
+        assert_eq!(scenarios, [format!("{dir}/a.RON"), format!("{dir}/b.ron")]);
+        assert_eq!(manifests, [format!("{dir}/c.yaml")]);
+        assert_eq!(unmatched, [format!("{dir}/*.json")]);
         for same in ["-", "node-failure", "a**b", "https://example.org/a.yaml?raw"] {
-            assert_eq!(expanded(same), [same]);
+            assert_eq!(expand_glob(same), [same]);
         }
     }
 
     #[test]
     fn double_quotes_keep_a_word_together() {
-        assert_eq!(words(" code  --wait"), ["code", "--wait"]);
-        assert_eq!(words(r#""C:\Program Files\e.exe" -n"#), [r"C:\Program Files\e.exe", "-n"]);
-        assert!(words("").is_empty());
+        assert_eq!(split_command(" code  --wait"), ["code", "--wait"]);
+        assert_eq!(
+            split_command(r#""C:\Program Files\e.exe" -n"#),
+            [r"C:\Program Files\e.exe", "-n"]
+        );
+        assert!(split_command("").is_empty());
     }
 
     #[test]
-    fn a_command_is_the_first_file_with_an_executable_extension() {
-        let folders = [PathBuf::from("no-such-folder"), folder("path", &["code", "code.cmd"])];
-        let found = ["code", "vim"].map(|name| program(name, &folders, ".EXE;.CMD;"));
+    fn program_lookup_uses_executable_extensions() {
+        let folders =
+            [PathBuf::from("no-such-folder"), temp_dir_with("path", &["code", "code.cmd"])];
+        let found = ["code", "vim"].map(|name| find_program(name, &folders, ".EXE;.CMD;"));
         std::fs::remove_dir_all(&folders[1]).unwrap();
         assert_eq!(found, [Some(folders[1].join("code.cmd")), None]);
     }

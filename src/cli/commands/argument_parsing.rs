@@ -4,62 +4,63 @@ use clap::ArgMatches;
 
 use crate::texts::Lang;
 
-use crate::cli::commands::usage_errors::complain;
-use crate::cli::commands::{VERBS, Verb, tree};
-use crate::cli::environment::variable;
-use crate::cli::exit_codes::Exit;
+use crate::cli::commands::usage_errors::report_clap_error;
+use crate::cli::commands::{SubcommandSpec, VERBS, command_tree};
+use crate::cli::environment::env_var;
+use crate::cli::exit_codes::CliExit;
 use crate::cli::output::console::{Colour, OutputOptions};
 use crate::cli::shared_options::{is_set, text};
 
-/// The parsed command line.
-pub(in crate::cli) struct Words {
+pub(in crate::cli) struct ParsedCommandLine {
     /// The folders of `--catalog`.
     pub(in crate::cli) catalog: Vec<String>,
     /// The command to run.
-    pub(in crate::cli) verb: &'static Verb,
-    /// Its arguments.
+    pub(in crate::cli) verb: &'static SubcommandSpec,
+    /// The command's arguments.
     pub(in crate::cli) matches: ArgMatches,
-    /// How the output looks.
-    pub(in crate::cli) look: OutputOptions,
+    pub(in crate::cli) output: OutputOptions,
     /// The folder of a custom course.
     pub(in crate::cli) course: Option<String>,
 }
 
-/// Reads the command line.
+/// Parses the command line.
 ///
-/// Errors: the exit code, after help was shown or a complaint was made.
-pub(in crate::cli) fn read(words: &[String], lang: Lang) -> Result<Words, Exit> {
-    let tree = tree(lang);
-    let matches = match tree.try_get_matches_from(words) {
+/// Errors: the exit code, after printing the help or an error.
+pub(in crate::cli) fn parse_command_line(
+    args: &[String],
+    lang: Lang,
+) -> Result<ParsedCommandLine, CliExit> {
+    let tree = command_tree(lang);
+    let matches = match tree.try_get_matches_from(args) {
         Ok(matches) => matches,
-        Err(error) => return Err(complain(&error, words, lang)),
+        Err(error) => return Err(report_clap_error(&error, args, lang)),
     };
-    let (name, own) = match matches.subcommand() {
-        Some(given) => given,
-        None if on_terminal(&matches) => ("dashboard", &matches),
+    let (name, sub_matches) = match matches.subcommand() {
+        Some(subcommand) => subcommand,
+        None if is_interactive(&matches) => ("dashboard", &matches),
         None => ("run", &matches),
     };
-    let verb = VERBS.iter().find(|verb| verb.name == name).ok_or(Exit::Usage)?;
-    let course = text(own, "course").or_else(|| text(&matches, "course"));
-    Ok(Words {
+    let verb = VERBS.iter().find(|verb| verb.name == name).ok_or(CliExit::Usage)?;
+    let course = text(sub_matches, "course").or_else(|| text(&matches, "course"));
+    Ok(ParsedCommandLine {
         verb,
-        matches: own.clone(),
-        look: look(own),
+        matches: sub_matches.clone(),
+        output: output_options(sub_matches),
         catalog: crate::cli::catalog_option::folders(&matches),
-        course: course.or_else(|| variable("PROVA_COURSE")),
+        course: course.or_else(|| env_var("PROVA_COURSE")),
     })
 }
 
-/// Whether a person sits before it: then `prova` alone opens the dashboard.
-fn on_terminal(own: &ArgMatches) -> bool {
+/// Whether the session is interactive, in which case plain `prova` opens the dashboard.
+fn is_interactive(matches: &ArgMatches) -> bool {
     use std::io::IsTerminal as _;
-    let plain = own.get_flag("plain") || own.get_flag("quiet");
+    let plain = matches.get_flag("plain") || matches.get_flag("quiet");
     !plain && std::io::stdout().is_terminal() && std::io::stdin().is_terminal()
 }
 
-fn look(own: &ArgMatches) -> OutputOptions {
-    let flag = |name: &str| is_set(own, name);
-    let colour = match text(own, "color").as_deref() {
+fn output_options(matches: &ArgMatches) -> OutputOptions {
+    let flag = |name: &str| is_set(matches, name);
+    let colour = match text(matches, "color").as_deref() {
         Some("always" | "her-zaman") => Colour::Always,
         Some("never" | "asla") => Colour::Never,
         _ => Colour::Auto,
@@ -70,30 +71,31 @@ fn look(own: &ArgMatches) -> OutputOptions {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::cli::environment::language;
+    use crate::cli::environment::detect_language;
 
-    fn words(line: &str) -> Vec<String> {
+    fn args(line: &str) -> Vec<String> {
         line.split(' ').map(str::to_owned).collect()
     }
 
     #[test]
-    fn the_tree_is_sound_in_both_languages() {
-        tree(Lang::Tr).debug_assert();
-        tree(Lang::En).debug_assert();
+    fn command_tree_is_valid_in_both_languages() {
+        command_tree(Lang::Tr).debug_assert();
+        command_tree(Lang::En).debug_assert();
     }
 
     #[test]
-    fn global_options_are_read_by_their_turkish_names_too() {
-        let read = read(&words("prova denetle a.ron --duz --renk asla"), Lang::En).expect("valid");
+    fn global_options_accept_turkish_aliases() {
+        let parsed = parse_command_line(&args("prova denetle a.ron --duz --renk asla"), Lang::En)
+            .expect("valid");
         assert_eq!(
-            (read.verb.name, read.look.plain, read.look.colour),
+            (parsed.verb.name, parsed.output.plain, parsed.output.colour),
             ("check", true, Colour::Never)
         );
     }
 
     #[test]
-    fn the_last_language_said_counts() {
-        assert_eq!(language(&words("prova --lang en run x")), Lang::En);
-        assert_eq!(language(&words("prova run x --dil=en --lang=tr")), Lang::Tr);
+    fn last_language_option_wins() {
+        assert_eq!(detect_language(&args("prova --lang en run x")), Lang::En);
+        assert_eq!(detect_language(&args("prova run x --dil=en --lang=tr")), Lang::Tr);
     }
 }

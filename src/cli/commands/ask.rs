@@ -1,4 +1,4 @@
-//! `prova ask`: answers ready questions about a dump of a cluster.
+//! `prova ask`: answers predefined questions about a cluster dump.
 
 mod arguments;
 mod json;
@@ -18,9 +18,9 @@ use crate::ask::{
     AnswerAssumption, AskError, AskInputs, AskProgress, QUESTIONS, QuestionAnswer, QuestionSpec,
     Study, localize,
 };
-use crate::cli::exit_codes::Exit;
-use crate::cli::input_sources::Shelf;
-use crate::cli::output::console::Screen;
+use crate::cli::exit_codes::CliExit;
+use crate::cli::input_sources::InputSources;
+use crate::cli::output::console::CliScreen;
 use crate::cli::output::{folded_diagnostics, progress};
 use crate::cli::run_setup::show_errors;
 use crate::cli::{catalog_option, windows_support};
@@ -32,143 +32,160 @@ use crate::texts::cli::Talk;
 use crate::texts::diagnostics::cluster_dump::VALUES_DROPPED;
 use crate::texts::{Key as _, Lang};
 
-use super::Verb;
-use arguments::{AskArgs, Form};
-use report::{Entry, Report};
+use super::SubcommandSpec;
+use arguments::{AskArgs, AskFormat};
+use report::{AnswerEntry, AskReport};
 
-use crate::cli::output::file_error::trouble;
+use crate::cli::output::file_error::write_error;
 use crate::cli::reports::{junit, output_files};
 
-pub(super) const VERB: Verb = Verb { name: "ask", alias: "sor", define: arguments::define, run };
+pub(super) const VERB: SubcommandSpec =
+    SubcommandSpec { name: "ask", alias: "sor", define: arguments::define, run };
 
-/// What `--how` prints, before the name of the file.
-const HOW: &str = "kubectl get ns,nodes,deploy,rs,sts,ds,job,cronjob,po,svc,pdb,hpa,pc,sc,pvc,pv,quota,limits -A -o yaml >";
+/// The command that `--how` prints, without the file name.
+const DUMP_COMMAND: &str = "kubectl get ns,nodes,deploy,rs,sts,ds,job,cronjob,po,svc,pdb,hpa,pc,sc,pvc,pv,quota,limits -A -o yaml >";
 
-fn run(matches: &ArgMatches, screen: &mut Screen) -> Exit {
+fn run(matches: &ArgMatches, screen: &mut CliScreen) -> CliExit {
     if matches.get_flag("how") {
         screen.line(&format!(
-            "{HOW} {}",
+            "{DUMP_COMMAND} {}",
             if screen.lang == Lang::Tr { "kume.yaml" } else { "cluster.yaml" }
         ));
-        return Exit::Fine;
+        return CliExit::Success;
     }
-    let ended = match arguments::parse(matches, screen.lang) {
-        Ok(args) if args.junit.is_some() => with_junit(&args, screen),
-        Ok(args) => ask(&args, screen).map(|report| report.exit()),
-        Err(text) => Err(fail(&text, Exit::Usage, screen)),
+    let result = match arguments::parse(matches, screen.lang) {
+        Ok(args) if args.junit.is_some() => ask_with_junit(&args, screen),
+        Ok(args) => ask(&args, screen).map(|report| report.exit_code()),
+        Err(text) => Err(fail(&text, CliExit::Usage, screen)),
     };
-    ended.unwrap_or_else(|exit| exit)
+    result.unwrap_or_else(|exit| exit)
 }
 
-fn fail(text: &str, exit: Exit, screen: &mut Screen) -> Exit {
-    screen.complain(&format!("{}: {text}", Talk::Error.text(screen.lang)));
+fn fail(text: &str, exit: CliExit, screen: &mut CliScreen) -> CliExit {
+    screen.error(&format!("{}: {text}", Talk::Error.text(screen.lang)));
     exit
 }
 
-/// Writes the report even if there is no answer, so that CI never reads that of an earlier run.
-fn with_junit(args: &AskArgs, screen: &mut Screen) -> Result<Exit, Exit> {
+/// Writes the report even if there is no answer, so that CI never reads a stale one.
+fn ask_with_junit(args: &AskArgs, screen: &mut CliScreen) -> Result<CliExit, CliExit> {
     let name = args.junit.as_deref().unwrap_or_default();
     let inputs: Vec<String> = [args.dump.clone()].into_iter().chain(args.manifests()).collect();
-    let mut file = output_files::open_junit_beside(name, &inputs, screen)?;
+    let mut file = output_files::open_junit_file(name, &inputs, screen)?;
     let (exit, xml) = match ask(args, screen) {
-        Ok(report) => (report.exit(), report.junit()),
-        Err(exit) => (exit, junit::of_failed_command("prova ask", &inputs, exit, &screen.errors)),
+        Ok(report) => (report.exit_code(), report.junit()),
+        Err(exit) => (exit, junit::error_report("prova ask", &inputs, exit, &screen.errors)),
     };
     match file.write_all(xml.as_bytes()).and_then(|()| file.commit()) {
-        Ok(()) => screen.talk(&localize!(screen.lang, Talk::Wrote, file = name)),
-        // A reader that goes away is no error.
-        Err(why) if why.kind() == std::io::ErrorKind::BrokenPipe => {}
-        Err(why) => return Err(trouble(name)(why).told(screen)),
+        Ok(()) => screen.info(&localize!(screen.lang, Talk::Wrote, file = name)),
+        // A closed pipe is not an error.
+        Err(error) if error.kind() == std::io::ErrorKind::BrokenPipe => {}
+        Err(error) => return Err(write_error(name)(error).report(screen)),
     }
     Ok(exit)
 }
 
-fn refused(refusal: AskError, args: &AskArgs, screen: &mut Screen) -> Exit {
-    match refusal {
-        AskError::Usage(text) | AskError::NotApplicable(text) => fail(&text, Exit::Usage, screen),
-        AskError::CannotSimulate(text) => fail(&text, Exit::Invalid, screen),
-        AskError::Invalid(found, files) => {
-            show_errors(&found, &files, args.form == Form::Json, screen);
-            Exit::Invalid
+fn report_error(error: AskError, args: &AskArgs, screen: &mut CliScreen) -> CliExit {
+    match error {
+        AskError::Usage(text) | AskError::NotApplicable(text) => {
+            fail(&text, CliExit::Usage, screen)
+        }
+        AskError::CannotSimulate(text) => fail(&text, CliExit::Invalid, screen),
+        AskError::Invalid(diagnostics, files) => {
+            show_errors(&diagnostics, &files, args.format == AskFormat::Json, screen);
+            CliExit::Invalid
         }
     }
 }
 
-/// The dump, the other texts, and what the reader has to say of the dump.
-struct Read {
+/// The dump, the other input files, and the loader's remarks about the dump.
+struct LoadedAskInputs {
     dump: LoadedDump,
     inputs: AskInputs,
     remarks: Vec<String>,
-    shelf: Shelf,
+    sources: InputSources,
 }
 
-fn read(args: &AskArgs, screen: &mut Screen) -> Result<Read, Exit> {
-    let (lang, mut shelf) = (screen.lang, Shelf::new(screen.lang));
-    let mut resolve = |given: &[String]| shelf.resolve(&windows_support::input_files(given), lang);
+fn load_inputs(args: &AskArgs, screen: &mut CliScreen) -> Result<LoadedAskInputs, CliExit> {
+    let (lang, mut sources) = (screen.lang, InputSources::new(screen.lang));
+    let mut resolve =
+        |paths: &[String]| sources.resolve(&windows_support::input_files(paths), lang);
     let names = resolve(std::slice::from_ref(&args.dump)).and_then(|names| {
         Ok((names, resolve(&args.manifests())?, catalog_option::files(&screen.catalog, lang)?))
     });
-    let (names, manifests, catalog) = names.map_err(|why| fail(&why.0, Exit::Files, screen))?;
+    let (names, manifests, catalog) = names.map_err(|error| fail(&error.0, CliExit::Io, screen))?;
     let mut inputs = AskInputs { manifests, catalog, ..AskInputs::default() };
     for name in inputs.manifests.iter().chain(&inputs.catalog) {
-        // The loader reports a text that is missing here.
-        inputs.texts.extend(shelf.read(name).ok().map(|text| (name.clone(), text)));
+        // The loader reports missing files later.
+        inputs.texts.extend(sources.read(name).ok().map(|text| (name.clone(), text)));
     }
-    screen.is_json = args.form == Form::Json;
-    let loading = progress::Progress::begin(Talk::Loading, screen);
-    shelf.progress = loading.line.clone();
-    let loaded = LoadedDump::read(&names.iter().map(String::as_str).collect::<Vec<_>>(), &shelf);
+    screen.is_json = args.format == AskFormat::Json;
+    let loading = progress::ProgressIndicator::start(Talk::Loading, screen);
+    sources.progress = loading.line.clone();
+    let loaded = LoadedDump::read(&names.iter().map(String::as_str).collect::<Vec<_>>(), &sources);
     drop(loading);
     let Some(dump) = loaded.value else {
-        show_errors(&loaded.diagnostics, &loaded.files, args.form == Form::Json, screen);
-        return Err(if names.iter().all(|name| shelf.read(name).is_ok()) {
-            Exit::Invalid
+        show_errors(&loaded.diagnostics, &loaded.files, args.format == AskFormat::Json, screen);
+        return Err(if names.iter().all(|name| sources.read(name).is_ok()) {
+            CliExit::Invalid
         } else {
-            Exit::Files
+            CliExit::Io
         });
     };
-    if let Some((file, line)) = cut_off(&loaded.files) {
+    if let Some((file, line)) = find_truncated_list(&loaded.files) {
         return Err(fail(
             &localize!(lang, Command::CutOff, file = file, line = line),
-            Exit::Invalid,
+            CliExit::Invalid,
             screen,
         ));
     }
-    if !dump.snapshot().objects.iter().any(|own| own.kind() == Kind::Pod) {
-        // They may be there, and unreadable.
-        let found = loaded.diagnostics.into_iter().filter(|own| own.severity != Severity::Note);
-        remarks(found.collect(), &loaded.files, lang).iter().for_each(|line| screen.complain(line));
+    if !dump.snapshot().objects.iter().any(|object| object.kind() == Kind::Pod) {
+        // The dump may have pods that failed to parse.
+        let diagnostics = loaded
+            .diagnostics
+            .into_iter()
+            .filter(|diagnostic| diagnostic.severity != Severity::Note);
+        format_remarks(diagnostics.collect(), &loaded.files, lang)
+            .iter()
+            .for_each(|line| screen.error(line));
         return Err(fail(
             &localize!(lang, Command::NoPods, file = args.dump),
-            Exit::Invalid,
+            CliExit::Invalid,
             screen,
         ));
     }
-    Ok(Read { dump, inputs, remarks: remarks(loaded.diagnostics, &loaded.files, lang), shelf })
-}
-
-/// Warnings as everywhere; notes as plain sentences, but for the one about values, which no answer shows.
-fn remarks(found: Vec<Diagnostic>, files: &Files, lang: Lang) -> Vec<String> {
-    let (notes, warnings): (Vec<_>, Vec<_>) =
-        found.into_iter().partition(|own| own.severity == Severity::Note);
-    let notes = notes.iter().filter(|own| own.code.code != VALUES_DROPPED.code);
-    let mut all = folded_diagnostics::lines(&warnings, files, lang);
-    all.extend(notes.map(|own| format!("{}.", own.message(lang))));
-    all
-}
-
-/// A text that was cut between two lines is still YAML, but kubectl ends a list with its kind.
-fn cut_off(files: &Files) -> Option<(&str, usize)> {
-    files.iter().find_map(|file| {
-        let mut last = file.text.lines().rev().take_while(|line| !line.starts_with("---"));
-        let is_list = last.clone().any(|line| line.starts_with("items:"));
-        let is_whole = last.any(|line| line.starts_with("kind:") && line.contains("List"));
-        (is_list && !is_whole).then(|| (file.name.as_str(), file.text.lines().count()))
+    Ok(LoadedAskInputs {
+        dump,
+        inputs,
+        remarks: format_remarks(loaded.diagnostics, &loaded.files, lang),
+        sources,
     })
 }
 
-fn progress_bar(screen: &Screen) -> ProgressBar {
-    let is_shown = std::io::stderr().is_terminal() && !screen.look.quiet && !screen.look.plain;
+/// Formats warnings as usual and notes as plain sentences. The note about dropped values is omitted, since no
+/// answer shows values.
+fn format_remarks(diagnostics: Vec<Diagnostic>, files: &Files, lang: Lang) -> Vec<String> {
+    let (notes, warnings): (Vec<_>, Vec<_>) =
+        diagnostics.into_iter().partition(|diagnostic| diagnostic.severity == Severity::Note);
+    let notes = notes.iter().filter(|diagnostic| diagnostic.code.code != VALUES_DROPPED.code);
+    let mut lines = folded_diagnostics::format_lines(&warnings, files, lang);
+    lines.extend(notes.map(|diagnostic| format!("{}.", diagnostic.message(lang))));
+    lines
+}
+
+/// A dump that is truncated at a line break is still valid YAML, but lacks the final `kind: List` that
+/// kubectl writes.
+fn find_truncated_list(files: &Files) -> Option<(&str, usize)> {
+    files.iter().find_map(|file| {
+        let mut last = file.text.lines().rev().take_while(|line| !line.starts_with("---"));
+        let is_list = last.clone().any(|line| line.starts_with("items:"));
+        let is_complete = last.any(|line| line.starts_with("kind:") && line.contains("List"));
+        (is_list && !is_complete).then(|| (file.name.as_str(), file.text.lines().count()))
+    })
+}
+
+fn progress_bar(screen: &CliScreen) -> ProgressBar {
+    let is_shown =
+        std::io::stderr().is_terminal() && !screen.options.quiet && !screen.options.plain;
     let target = if is_shown { ProgressDrawTarget::stderr() } else { ProgressDrawTarget::hidden() };
     let bar = ProgressBar::with_draw_target(Some(0), target);
     if let Ok(style) = ProgressStyle::with_template(Command::Progress.text(screen.lang)) {
@@ -178,88 +195,94 @@ fn progress_bar(screen: &Screen) -> ProgressBar {
 }
 
 /// Errors: the exit code, after the reason was shown.
-fn ask(args: &AskArgs, screen: &mut Screen) -> Result<Report, Exit> {
-    let Read { dump, inputs, remarks, shelf } = read(args, screen)?;
-    let keeper = args
+fn ask(args: &AskArgs, screen: &mut CliScreen) -> Result<AskReport, CliExit> {
+    let LoadedAskInputs { dump, inputs, remarks, sources } = load_inputs(args, screen)?;
+    let saver = args
         .keep
         .as_ref()
-        .map(|folder| keep::Keeper::new(folder, (&dump, &inputs), &shelf, screen));
-    let mut keeper = keeper.transpose()?;
-    drop(shelf);
+        .map(|folder| keep::ScenarioSaver::new(folder, (&dump, &inputs), &sources, screen));
+    let mut saver = saver.transpose()?;
+    drop(sources);
     let bar = progress_bar(screen);
-    let shown = bar.clone();
-    let progress = Box::new(move |news| match news {
-        AskProgress::Planned(count) => shown.inc_length(count),
-        AskProgress::RunFinished => shown.inc(1),
+    let handle = bar.clone();
+    let progress = Box::new(move |event| match event {
+        AskProgress::Planned(count) => handle.inc_length(count),
+        AskProgress::RunFinished => handle.inc(1),
     });
     let study = Study::new(dump, inputs, args.options.clone(), progress);
-    let study = study.map_err(|why| refused(why, args, screen))?;
-    let mut report = Report::new(&args.dump, &study, screen.lang);
+    let study = study.map_err(|error| report_error(error, args, screen))?;
+    let mut report = AskReport::new(&args.dump, &study, screen.lang);
     report.remarks = remarks.into_iter().map(AnswerAssumption::fixed).collect();
     let mut pool = |threads| {
         let built = rayon::ThreadPoolBuilder::new().num_threads(threads).build();
-        built.map_err(|why| fail(&why.to_string(), Exit::Bug, screen))
+        built.map_err(|error| fail(&error.to_string(), CliExit::Bug, screen))
     };
     let pools = (&pool(args.threads)?, &pool(1)?);
-    let all = QUESTIONS.iter().filter(|own| own.required_arg_count() == 0);
+    let defaults = QUESTIONS.iter().filter(|question| question.required_arg_count() == 0);
     let questions: Vec<&'static QuestionSpec> =
-        args.question.map_or_else(|| all.collect(), |own| vec![own]);
+        args.question.map_or_else(|| defaults.collect(), |question| vec![question]);
     let ask = |question: &QuestionSpec| (question.ask)(&study, &args.arguments);
-    in_order(pools, &questions, &ask, &mut |question, answers| {
+    ask_in_order(pools, &questions, &ask, &mut |question, answers| {
         let answers = match answers {
             Ok(answers) => answers,
-            Err(AskError::NotApplicable(why)) if args.question.is_none() => {
-                report.skipped.push((question.name, why));
+            Err(AskError::NotApplicable(reason)) if args.question.is_none() => {
+                report.skipped.push((question.name, reason));
                 return Ok(());
             }
-            Err(why) => {
+            Err(error) => {
                 bar.finish_and_clear();
-                return Err(refused(why, args, screen));
+                return Err(report_error(error, args, screen));
             }
         };
-        let known = report.entries.len();
+        let printed = report.entries.len();
         for answer in answers {
-            let kept = keeper
+            let saved = saver
                 .as_mut()
-                .map(|own| bar.suspend(|| own.keep(&answer, &study, screen)))
+                .map(|saver| bar.suspend(|| saver.save(&answer, &study, screen)))
                 .transpose()?;
-            let counts = question.failure_is_risk || args.question.is_some();
-            report.entries.push(Entry { answer, kept: kept.unwrap_or_default(), counts });
+            let affects_exit_code = question.failure_is_risk || args.question.is_some();
+            report.entries.push(AnswerEntry {
+                answer,
+                saved: saved.unwrap_or_default(),
+                affects_exit_code,
+            });
         }
-        if args.form == Form::Text {
-            bar.suspend(|| text::print_answers(&report, known, screen));
+        if args.format == AskFormat::Text {
+            bar.suspend(|| text::print_answers(&report, printed, screen));
         }
         Ok(())
     })?;
     bar.finish_and_clear();
-    match args.form {
-        Form::Text => text::print_closing(&report, screen),
-        Form::Markdown => screen.write(&markdown::markdown(&report, screen.look.verbose)),
-        Form::Json => screen.line(&json::of(&report).to_string()),
+    match args.format {
+        AskFormat::Text => text::print_footer(&report, screen),
+        AskFormat::Markdown => {
+            screen.write(&markdown::render_markdown(&report, screen.options.verbose))
+        }
+        AskFormat::Json => screen.line(&json::report_json(&report).to_string()),
     }
     Ok(report)
 }
 
-type Answers = Result<Vec<QuestionAnswer>, AskError>;
+type QuestionResult = Result<Vec<QuestionAnswer>, AskError>;
 
-/// Hands the answers to `take` in the order of the questions, each as soon as it is known. The last question
-/// is a chain of drains, which uses one core, so it runs beside those after the first. It has a pool of its
-/// own: a thread that waits for the runs of one question would pick it up, and hold that answer back.
-fn in_order(
-    (pool, side): (&rayon::ThreadPool, &rayon::ThreadPool),
+/// Passes the answers to `on_answer` in question order, as they become available. The last question is a
+/// single-threaded chain of drains, so it runs concurrently with all but the first. It needs its own pool:
+/// otherwise a thread that waits for another question's runs could steal it and delay that answer.
+fn ask_in_order(
+    (pool, side_pool): (&rayon::ThreadPool, &rayon::ThreadPool),
     questions: &[&'static QuestionSpec],
-    ask: &(dyn Fn(&QuestionSpec) -> Answers + Sync),
-    take: &mut dyn FnMut(&'static QuestionSpec, Answers) -> Result<(), Exit>,
-) -> Result<(), Exit> {
+    ask: &(dyn Fn(&QuestionSpec) -> QuestionResult + Sync),
+    on_answer: &mut dyn FnMut(&'static QuestionSpec, QuestionResult) -> Result<(), CliExit>,
+) -> Result<(), CliExit> {
     let in_pool = |question: &QuestionSpec| pool.install(|| ask(question));
     let (&[first, ref others @ .., last], 2..) = (questions, pool.current_num_threads()) else {
-        return questions.iter().try_for_each(|own| take(own, in_pool(own)));
+        return questions.iter().try_for_each(|question| on_answer(question, in_pool(question)));
     };
-    take(first, in_pool(first))?;
-    side.in_place_scope(|scope| {
+    on_answer(first, in_pool(first))?;
+    side_pool.in_place_scope(|scope| {
         let (sender, receiver) = mpsc::channel();
         scope.spawn(move |_| drop(sender.send(ask(last))));
-        others.iter().try_for_each(|own| take(own, in_pool(own)))?;
-        take(last, receiver.recv().map_err(|_| Exit::Bug)?)
+        others.iter().try_for_each(|question| on_answer(question, in_pool(question)))?;
+        on_answer(last, receiver.recv().map_err(|_| CliExit::Bug)?)
     })
 }

@@ -14,24 +14,24 @@ use crate::texts::Key as _;
 use crate::texts::Lang;
 use crate::texts::book_command::{BookTalk, SiteTalk};
 
-use super::Verb;
-use crate::cli::clap_command_tree::{choices, place, sub};
-use crate::cli::exit_codes::Exit;
+use super::SubcommandSpec;
+use crate::cli::clap_command_tree::{choices, subcommand, value_name};
+use crate::cli::exit_codes::CliExit;
 use crate::cli::number_format;
-use crate::cli::output::console::{Paint, Screen};
-use crate::cli::output::file_error::trouble;
+use crate::cli::output::console::{CliScreen, Paint};
+use crate::cli::output::file_error::write_error;
 use crate::cli::shared_options;
 
-pub(super) const VERB: Verb = Verb { name: "book", alias: "kitap", define, run };
+pub(super) const VERB: SubcommandSpec =
+    SubcommandSpec { name: "book", alias: "kitap", define, run };
 
-/// The arguments of `book`.
 struct BookArgs {
-    task: Task,
+    task: BookTask,
     /// The pages to check; all when it is empty.
     only: Vec<String>,
     /// Whether the output of the kubectl blocks is printed.
     outputs: bool,
-    /// The edition to check; both when there is none.
+    /// The edition to check. `None` means both.
     edition: Option<Lang>,
 }
 
@@ -44,10 +44,10 @@ fn define(lang: Lang, names: (&'static str, &'static str)) -> clap::Command {
     let edition =
         Arg::new("edition").long("edition").value_name("tr|en").value_parser(["tr", "en"]);
     let folder = |name: &'static str, help: SiteTalk| {
-        let arg = Arg::new(name).long(name).value_name(place(lang, "KLASÖR"));
+        let arg = Arg::new(name).long(name).value_name(value_name(lang, "KLASÖR"));
         arg.value_hint(clap::ValueHint::DirPath).help(help.text(lang))
     };
-    sub(lang, names, BookTalk::Help, "check|build|serve")
+    subcommand(lang, names, BookTalk::Help, "check|build|serve")
         .arg(task.value_parser(tasks).hide_possible_values(true))
         .arg(only.action(ArgAction::Append).help(BookTalk::Only.text(lang)))
         .arg(folder("out", SiteTalk::Out))
@@ -57,143 +57,147 @@ fn define(lang: Lang, names: (&'static str, &'static str)) -> clap::Command {
         .arg(port.value_parser(clap::value_parser!(u16)).help(BookTalk::Port.text(lang)))
 }
 
-fn run(matches: &ArgMatches, screen: &mut Screen) -> Exit {
+fn run(matches: &ArgMatches, screen: &mut CliScreen) -> CliExit {
     let task = match shared_options::text(matches, "task").as_deref() {
-        Some("build" | "kur") => Task::Build,
-        Some("serve" | "sun") => Task::Serve,
-        _ => Task::Check,
+        Some("build" | "kur") => BookTask::Build,
+        Some("serve" | "sun") => BookTask::Serve,
+        _ => BookTask::Check,
     };
     let (only, outputs) = (shared_options::texts(matches, "only"), matches.get_flag("outputs"));
     let edition = shared_options::text(matches, "edition");
     let edition = edition.map(|code| if code == "en" { Lang::En } else { Lang::Tr });
-    if edition.is_some() && task != Task::Check {
-        screen.complain(BookTalk::EditionNeedsCheck.text(screen.lang));
-        return Exit::Usage;
+    if edition.is_some() && task != BookTask::Check {
+        screen.error(BookTalk::EditionNeedsCheck.text(screen.lang));
+        return CliExit::Usage;
     }
     let args = BookArgs { task, only, outputs, edition };
-    if args.task != Task::Check {
+    if args.task != BookTask::Check {
         return build(&args, matches, screen);
     }
     if let Some(option) = ["out", "engine"].into_iter().find(|name| matches.contains_id(name)) {
-        screen.complain(&SiteTalk::NeedsBuild.fill(screen.lang, &[("option", option)]));
-        return Exit::Usage;
+        screen.error(&SiteTalk::NeedsBuild.fill(screen.lang, &[("option", option)]));
+        return CliExit::Usage;
     }
-    check(&args, screen, |_, _, _| Exit::Fine)
+    check(&args, screen, |_, _, _| CliExit::Success)
 }
 
-/// What is to be done with the book.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Task {
-    /// Prove every claim, check every name.
+enum BookTask {
+    /// Verify every claim and check every reference.
     Check,
-    /// And build the pages.
+    /// Check, then build the pages.
     Build,
-    /// And serve them on this machine.
+    /// Check, build, then serve the pages locally.
     Serve,
 }
 
-/// Whether the current folder has a book of its own.
+/// Whether the current directory contains the book's sources.
 pub(super) fn is_checkout() -> bool {
     Path::new("book/src/SUMMARY.md").exists()
 }
 
-/// Carries out `prova book build` and `prova book serve`.
+/// Runs `prova book build` and `prova book serve`.
 #[cfg(feature = "book")]
-fn build(args: &BookArgs, matches: &ArgMatches, screen: &mut Screen) -> Exit {
+fn build(args: &BookArgs, matches: &ArgMatches, screen: &mut CliScreen) -> CliExit {
     let [out, engine] = ["out", "engine"].map(|name| shared_options::text(matches, name));
     let site = match super::book_site::Site::prepare(out.as_deref(), engine.as_deref(), screen) {
         Ok(site) => site,
         Err(exit) => return exit,
     };
-    // The unpacked book is gone by the time of serving, which only a signal ends.
+    // The unpacked book is removed before serving starts, because only a signal stops the server.
     let exit = check(args, screen, |root, editions, screen| site.build(root, editions, screen));
-    if exit != Exit::Fine || args.task != Task::Serve {
+    if exit != CliExit::Success || args.task != BookTask::Serve {
         return exit;
     }
     site.serve(matches.get_one::<u16>("port").copied().unwrap_or(3000), screen)
 }
 
 #[cfg(not(feature = "book"))]
-fn build(args: &BookArgs, _matches: &ArgMatches, screen: &mut Screen) -> Exit {
+fn build(args: &BookArgs, _matches: &ArgMatches, screen: &mut CliScreen) -> CliExit {
     check(args, screen, |_, _, screen| {
-        screen.complain(BookTalk::NeedsFeature.text(screen.lang));
-        Exit::Usage
+        screen.error(BookTalk::NeedsFeature.text(screen.lang));
+        CliExit::Usage
     })
 }
 
-/// Plays and checks the book. If it has no fault, `then` gets its folder and its editions.
+/// Runs and checks the book. If there are no errors, calls `on_success` with its root and editions.
 fn check(
-    wishes: &BookArgs,
-    screen: &mut Screen,
-    then: impl FnOnce(&Path, &[&BookSources], &mut Screen) -> Exit,
-) -> Exit {
+    args: &BookArgs,
+    screen: &mut CliScreen,
+    on_success: impl FnOnce(&Path, &[&BookSources], &mut CliScreen) -> CliExit,
+) -> CliExit {
     let unpacked = if is_checkout() {
         None
     } else {
-        screen.talk(BookTalk::NoBook.text(screen.lang));
+        screen.info(BookTalk::NoBook.text(screen.lang));
         let parent = std::env::temp_dir();
         match UnpackedBook::new_in(&parent) {
             Ok(unpacked) => Some(unpacked),
-            Err(why) => return trouble(&parent.display().to_string())(why).told(screen),
+            Err(error) => return write_error(&parent.display().to_string())(error).report(screen),
         }
     };
     let root = unpacked.as_ref().map_or(Path::new("."), UnpackedBook::root);
-    let mut shelf = BookSources::read(root);
-    if let Err(name) = shelf.select(&wishes.only) {
-        screen.complain(&BookTalk::NoPage.fill(screen.lang, &[("name", name)]));
-        return Exit::Usage;
+    let mut book = BookSources::read(root);
+    if let Err(name) = book.select(&args.only) {
+        screen.error(&BookTalk::NoPage.fill(screen.lang, &[("name", name)]));
+        return CliExit::Usage;
     }
-    let progress = progress(&shelf, screen);
-    shelf.play();
-    let english = (wishes.edition != Some(Lang::Tr)).then(|| shelf.english());
-    let is_english_only = wishes.edition == Some(Lang::En);
-    let of_english = english.as_ref().map(|it| it.check_with(is_english_only)).unwrap_or_default();
-    // What could not be read or played spoils both editions.
-    let found = if is_english_only {
+    let progress = progress_spinner(&book, screen);
+    book.play();
+    let english = (args.edition != Some(Lang::Tr)).then(|| book.english());
+    let is_english_only = args.edition == Some(Lang::En);
+    let english_report =
+        english.as_ref().map(|edition| edition.check_with(is_english_only)).unwrap_or_default();
+    // Errors from loading or running affect both editions.
+    let report = if is_english_only {
         BookCheckReport {
-            faults: shelf.faults.clone(),
-            proven: of_english.proven,
+            faults: book.faults.clone(),
+            proven: english_report.proven,
             ..BookCheckReport::default()
         }
     } else {
-        shelf.check()
+        book.check()
     };
     progress.finish_and_clear();
-    if wishes.outputs {
-        print_outputs(&shelf, screen);
+    if args.outputs {
+        print_outputs(&book, screen);
     }
-    tell(&shelf, &found, is_english_only, screen);
+    print_report(&book, &report, is_english_only, screen);
     if let Some(english) = &english {
-        tell_english(english, &of_english, screen);
+        print_english_report(english, &english_report, screen);
     }
-    if !found.faults.is_empty() || !of_english.faults.is_empty() || !found.uncovered.is_empty() {
-        return Exit::Failed;
+    if !report.faults.is_empty()
+        || !english_report.faults.is_empty()
+        || !report.uncovered.is_empty()
+    {
+        return CliExit::Failed;
     }
-    let english = english.as_ref().filter(|it| it.has_english_edition());
-    then(root, &Vec::from_iter([&shelf].into_iter().chain(english)), screen)
+    let english = english.as_ref().filter(|edition| edition.has_english_edition());
+    on_success(root, &Vec::from_iter([&book].into_iter().chain(english)), screen)
 }
 
-/// Counts the runs on a terminal.
-fn progress(shelf: &BookSources, screen: &mut Screen) -> ProgressBar {
+/// Shows the number of finished runs on a terminal.
+fn progress_spinner(book: &BookSources, screen: &mut CliScreen) -> ProgressBar {
     let style = ProgressStyle::with_template("{spinner} {runs} · {elapsed}");
-    let is_shown = std::io::stderr().is_terminal() && !screen.look.quiet && !screen.look.plain;
+    let is_shown =
+        std::io::stderr().is_terminal() && !screen.options.quiet && !screen.options.plain;
     let Some(style) = style.ok().filter(|_| is_shown) else { return ProgressBar::hidden() };
     screen.flush();
-    let (runs, lang) = (shelf.runs.clone(), screen.lang);
+    let (runs, lang) = (book.runs.clone(), screen.lang);
     let write = move |_: &ProgressState, out: &mut dyn std::fmt::Write| {
-        let [ended, planned] = runs.read().map(|count| count.to_string());
+        let [finished, planned] = runs.read().map(|count| count.to_string());
         let _ =
-            out.write_str(&BookTalk::Runs.fill(lang, &[("ended", ended), ("planned", planned)]));
+            out.write_str(&BookTalk::Runs.fill(lang, &[("ended", finished), ("planned", planned)]));
     };
     let bar = ProgressBar::new_spinner().with_style(style.with_key("runs", write));
     bar.enable_steady_tick(Duration::from_millis(200));
     bar
 }
 
-fn print_outputs(shelf: &BookSources, screen: &mut Screen) {
-    let mut all: Vec<_> = shelf.played.transcripts.iter().collect();
-    all.sort_by_key(|((page, _), transcript)| (page, transcript.line));
-    for ((page, _), transcript) in all {
+fn print_outputs(book: &BookSources, screen: &mut CliScreen) {
+    let mut transcripts: Vec<_> = book.played.transcripts.iter().collect();
+    transcripts.sort_by_key(|((page, _), transcript)| (page, transcript.line));
+    for ((page, _), transcript) in transcripts {
         screen.line(&format!("book/src/{page}:{}", transcript.line));
         for (command, output) in &transcript.commands {
             screen.line(&format!("$ {command}"));
@@ -204,61 +208,69 @@ fn print_outputs(shelf: &BookSources, screen: &mut Screen) {
     screen.flush();
 }
 
-fn tell_english(english: &BookSources, found: &BookCheckReport, screen: &mut Screen) {
-    found.faults.iter().for_each(|fault| screen.complain(&fault.to_string()));
+fn print_english_report(english: &BookSources, report: &BookCheckReport, screen: &mut CliScreen) {
+    report.faults.iter().for_each(|error| screen.error(&error.to_string()));
     let files = english
         .chapters
         .iter()
-        .map(|it| &it.file)
-        .chain(english.appendices.iter().map(|it| &it.file));
+        .map(|page| &page.file)
+        .chain(english.appendices.iter().map(|page| &page.file));
     let pages = files.filter(|file| english.is_selected(file)).count();
-    let args = [("pages", pages.to_string()), ("faults", found.faults.len().to_string())];
+    let args = [("pages", pages.to_string()), ("faults", report.faults.len().to_string())];
     screen.line(&BookTalk::English.fill(screen.lang, &args));
 }
 
-fn tell(shelf: &BookSources, found: &BookCheckReport, is_brief: bool, screen: &mut Screen) {
+fn print_report(
+    book: &BookSources,
+    report: &BookCheckReport,
+    is_brief: bool,
+    screen: &mut CliScreen,
+) {
     let lang = screen.lang;
-    for fault in &found.faults {
-        screen.complain(&fault.to_string());
+    for error in &report.faults {
+        screen.error(&error.to_string());
     }
     let count =
         |number: usize| number_format::count(lang, u64::try_from(number).unwrap_or(u64::MAX));
     let args = [
-        ("chapters", count(shelf.chapters.iter().filter(|it| shelf.is_selected(&it.file)).count())),
-        ("claims", count(found.proven)),
-        ("faults", count(found.faults.len())),
+        (
+            "chapters",
+            count(book.chapters.iter().filter(|page| book.is_selected(&page.file)).count()),
+        ),
+        ("claims", count(report.proven)),
+        ("faults", count(report.faults.len())),
     ];
     screen.line(&BookTalk::Checked.fill(lang, &args));
-    if !shelf.only.is_empty() {
-        screen.line(&BookTalk::Partial.fill(lang, &[("pages", shelf.only.join(", "))]));
+    if !book.only.is_empty() {
+        screen.line(&BookTalk::Partial.fill(lang, &[("pages", book.only.join(", "))]));
     }
-    if is_brief || !shelf.only.is_empty() {
+    if is_brief || !book.only.is_empty() {
         return;
     }
-    for chapter in shelf.chapters.iter().filter(|chapter| !chapter.front.draft) {
+    for chapter in book.chapters.iter().filter(|chapter| !chapter.front.draft) {
         let rows: Vec<String> =
             covered_topics(&chapter.text).into_iter().map(|(_, id)| id).collect();
-        screen.wrapped(
+        screen.write_wrapped(
             "  ",
             &format!("{}: {}", chapter.front.name(lang), rows.join(" ")),
             Paint::Plain,
             4,
         );
     }
-    let [named, wrong] = ROWS.map(|(letter, all)| {
-        let open = found.uncovered.iter().filter(|id| id.starts_with(letter)).count();
-        format!("{}/{all}", u64::from(all) - open as u64)
+    let [topics, corrections] = ROWS.map(|(prefix, total)| {
+        let missing = report.uncovered.iter().filter(|id| id.starts_with(prefix)).count();
+        format!("{}/{total}", u64::from(total) - missing as u64)
     });
-    let finished = format!("{}/{}", found.finished, shelf.chapters.len());
-    let args = [("finished", finished), ("named", named), ("wrong", wrong)];
+    let finished = format!("{}/{}", report.finished, book.chapters.len());
+    let args = [("finished", finished), ("named", topics), ("wrong", corrections)];
     screen.line(&BookTalk::Taught.fill(lang, &args));
-    let (told, shown): (Vec<_>, Vec<_>) =
-        shelf.rows.iter().partition(|row| row.scenario.is_empty());
-    let told: Vec<&str> = told.iter().map(|row| row.id.as_str()).collect();
-    let args = [("shown", count(shown.len())), ("told", told.join(" "))];
+    let (text_only, demonstrated): (Vec<_>, Vec<_>) =
+        book.rows.iter().partition(|row| row.scenario.is_empty());
+    let text_only: Vec<&str> = text_only.iter().map(|row| row.id.as_str()).collect();
+    let args = [("shown", count(demonstrated.len())), ("told", text_only.join(" "))];
     screen.line(&BookTalk::Shown.fill(lang, &args));
-    if !found.uncovered.is_empty() {
-        let args = [("rows", found.uncovered.join(" "))];
+    if !report.uncovered.is_empty() {
+        let args = [("rows", report.uncovered.join(" "))];
         screen.line(&BookTalk::Uncovered.fill(lang, &args));
     }
 }

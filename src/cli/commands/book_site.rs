@@ -1,4 +1,4 @@
-//! Where `prova book build` takes the engine from, and how it replaces the site's folder.
+//! Locates the browser engine for `prova book build`, and replaces the site's directory.
 
 use std::io;
 use std::path::{Component, Path, PathBuf};
@@ -7,47 +7,46 @@ use crate::book::build::build_edition;
 use crate::book::site_inventory;
 use crate::book::source_loader::BookSources;
 use crate::book::web_engine::WebEngine;
-use crate::cli::engine_fingerprint::Build;
-use crate::cli::exit_codes::Exit;
+use crate::cli::engine_fingerprint::BuildIdentity;
+use crate::cli::exit_codes::CliExit;
 use crate::cli::output::atomic_write;
-use crate::cli::output::console::Screen;
+use crate::cli::output::console::CliScreen;
 use crate::texts::book_command::{BookTalk, SiteTalk};
 use crate::texts::cli::Talk;
 use crate::texts::output_files::Output;
 use crate::texts::{Key as _, Lang};
 
-use crate::cli::output::file_error::trouble;
+use crate::cli::output::file_error::write_error;
 
-/// Where the site goes without `--out`.
 const DEFAULT_OUT: &str = "target/book";
 
-/// Where `.ci/web-engine` writes in a checkout.
+/// The output directory of `.ci/web-engine` in a checkout.
 const CHECKOUT_ENGINE: &str = "target/web-engine";
 
 /// A site to be written.
 pub(super) struct Site {
     /// The folder, as the user named it.
     name: String,
-    /// The same, absolute and without symbolic links: mdBook would take it as relative to the book.
+    /// The absolute path without symbolic links. mdBook would resolve a relative path against the book.
     folder: PathBuf,
     engine: Option<WebEngine>,
 }
 
 impl Site {
-    /// Checks the folder and reads the engine, so that a mistake is told before the long runs.
+    /// Checks the directory and reads the engine, so that errors are reported before the long runs.
     ///
     /// Errors: the exit code, after the reason has been printed.
     pub(super) fn prepare(
         out: Option<&str>,
         engine: Option<&str>,
-        screen: &mut Screen,
-    ) -> Result<Site, Exit> {
+        screen: &mut CliScreen,
+    ) -> Result<Site, CliExit> {
         let name = out.unwrap_or(DEFAULT_OUT).to_owned();
         let folder = std::path::absolute(&name).map(|path| normalized(&path));
-        let folder = folder.map_err(|why| trouble(&name)(why).told(screen))?;
-        let mut site = Site { name, folder: atomic_write::resolved(&folder), engine: None };
+        let folder = folder.map_err(|error| write_error(&name)(error).report(screen))?;
+        let mut site = Site { name, folder: atomic_write::resolve_symlinks(&folder), engine: None };
         let found = site.check_folder(screen.lang).and_then(|()| find_engine(engine, screen.lang));
-        site.engine = found.map_err(|why| refuse(&why, screen))?;
+        site.engine = found.map_err(|error| report_error(&error, screen))?;
         Ok(site)
     }
 
@@ -61,8 +60,8 @@ impl Site {
         if !folder.exists() || is_unlisted_book {
             return Ok(());
         }
-        let here = std::env::current_dir().and_then(std::fs::canonicalize);
-        if here.is_ok_and(|here| here.starts_with(folder)) {
+        let cwd = std::env::current_dir().and_then(std::fs::canonicalize);
+        if cwd.is_ok_and(|cwd| cwd.starts_with(folder)) {
             return Err(SiteTalk::CurrentFolder.fill(lang, &[("folder", name)]));
         }
         match site_inventory::find_unlisted_file(folder) {
@@ -74,40 +73,41 @@ impl Site {
         }
     }
 
-    /// Builds the editions beside the folder, and then puts them in its place.
+    /// Builds the editions in a sibling directory, then swaps it into place.
     pub(super) fn build(
         &self,
         root: &Path,
         editions: &[&BookSources],
-        screen: &mut Screen,
-    ) -> Exit {
-        // The runs took a while, in which somebody may have put a file there.
-        if let Err(why) = self.check_folder(screen.lang) {
-            return refuse(&why, screen);
+        screen: &mut CliScreen,
+    ) -> CliExit {
+        // Check again: a file may have been added during the runs.
+        if let Err(error) = self.check_folder(screen.lang) {
+            return report_error(&error, screen);
         }
         let out = &self.folder;
         let (new, old) = (atomic_write::temporary_name(out), atomic_write::temporary_name(out));
-        let built = atomic_write::with_folders(out, || {
-            let built = self.write(root, editions, &new).and_then(|()| swap(&new, out, &old));
+        let built = atomic_write::with_parent_dirs(out, || {
+            let built =
+                self.write(root, editions, &new).and_then(|()| replace_dir(&new, out, &old));
             let _ = std::fs::remove_dir_all(&new);
             built
         });
-        if let Err(why) = built {
-            return trouble(&self.name)(why).told(screen);
+        if let Err(error) = built {
+            return write_error(&self.name)(error).report(screen);
         }
         let edition = self.edition_path(screen.lang).trim_end_matches('/');
         let folder = format!("{}{edition}", self.name.trim_end_matches(['/', '\\']));
         screen.line(&BookTalk::Built.fill(screen.lang, &[("folder", folder)]));
         if self.engine.is_none() {
-            screen.talk(SiteTalk::NoEngine.text(screen.lang));
+            screen.info(SiteTalk::NoEngine.text(screen.lang));
         }
-        Exit::Fine
+        CliExit::Success
     }
 
     fn write(&self, root: &Path, editions: &[&BookSources], site: &Path) -> io::Result<()> {
-        for shelf in editions {
-            let out = if shelf.lang == Lang::En { site.join("en") } else { site.to_owned() };
-            build_edition(root, &out, shelf, self.engine.is_some()).map_err(io::Error::other)?;
+        for edition in editions {
+            let out = if edition.lang == Lang::En { site.join("en") } else { site.to_owned() };
+            build_edition(root, &out, edition, self.engine.is_some()).map_err(io::Error::other)?;
         }
         if let Some(engine) = &self.engine {
             engine.write(site)?;
@@ -115,21 +115,21 @@ impl Site {
         site_inventory::write(site)
     }
 
-    /// Where the built edition of a language is, seen from the top of the site.
+    /// The path of a language's edition, relative to the site root.
     fn edition_path(&self, lang: Lang) -> &'static str {
         if lang == Lang::En && self.folder.join("en/index.html").is_file() { "/en/" } else { "" }
     }
 
     /// Serves the built site until the process ends.
-    pub(super) fn serve(&self, port: u16, screen: &mut Screen) -> Exit {
+    pub(super) fn serve(&self, port: u16, screen: &mut CliScreen) -> CliExit {
         let args = [("port", &*port.to_string()), ("path", self.edition_path(screen.lang))];
         screen.line(&BookTalk::Serving.fill(screen.lang, &args));
         screen.flush();
         match crate::book::serve::serve(&self.folder, port) {
-            Ok(()) => Exit::Fine,
-            Err(why) => {
-                screen.complain(&why);
-                Exit::Files
+            Ok(()) => CliExit::Success,
+            Err(error) => {
+                screen.error(&error);
+                CliExit::Io
             }
         }
     }
@@ -138,48 +138,48 @@ impl Site {
 /// An absolute path without `..` and symbolic links, even if parts of it do not exist yet.
 /// Otherwise `new/../docs` would pass for a new folder, and be `docs` once `new` is created.
 fn normalized(path: &Path) -> PathBuf {
-    path.components().fold(PathBuf::new(), |mut whole, part| {
+    path.components().fold(PathBuf::new(), |mut result, part| {
         if part == Component::ParentDir {
-            whole.pop();
+            result.pop();
         } else {
-            whole.push(part);
+            result.push(part);
         }
         // On Windows, a drive without a root means its current directory.
-        if whole.has_root() { std::fs::canonicalize(&whole).unwrap_or(whole) } else { whole }
+        if result.has_root() { std::fs::canonicalize(&result).unwrap_or(result) } else { result }
     })
 }
 
-fn refuse(why: &str, screen: &mut Screen) -> Exit {
-    screen.complain(&format!("{}: {why}", Talk::Error.text(screen.lang)));
-    Exit::Files
+fn report_error(error: &str, screen: &mut CliScreen) -> CliExit {
+    screen.error(&format!("{}: {error}", Talk::Error.text(screen.lang)));
+    CliExit::Io
 }
 
 /// The engine of `--engine`, else that of the checkout, else the embedded one.
-fn find_engine(named: Option<&str>, lang: Lang) -> Result<Option<WebEngine>, String> {
+fn find_engine(explicit: Option<&str>, lang: Lang) -> Result<Option<WebEngine>, String> {
     let is_built_here = super::book::is_checkout() && Path::new(CHECKOUT_ENGINE).exists();
-    let folder = named.or(is_built_here.then_some(CHECKOUT_ENGINE));
+    let folder = explicit.or(is_built_here.then_some(CHECKOUT_ENGINE));
     let engine = match folder {
-        Some(folder) => Some(WebEngine::read(Path::new(folder)).map_err(|(file, why)| {
-            let args = [("folder", folder), ("file", file), ("why", &why.to_string())];
+        Some(folder) => Some(WebEngine::read(Path::new(folder)).map_err(|(file, error)| {
+            let args = [("folder", folder), ("file", file), ("why", &error.to_string())];
             SiteTalk::NotAnEngine.fill(lang, &args)
         })?),
         None => WebEngine::embedded(),
     };
-    let Build { version, engine: fingerprint } = Build::current();
-    let wanted = format!("{version} {}", fingerprint.unwrap_or_default());
+    let BuildIdentity { version, engine: fingerprint } = BuildIdentity::current();
+    let expected = format!("{version} {}", fingerprint.unwrap_or_default());
     match engine.as_ref().map(WebEngine::version) {
-        Some(found) if found != wanted => {
+        Some(found) if found != expected => {
             let found: String = found.chars().take(80).collect();
             let folder = folder.unwrap_or("PROVA_WEB_ENGINE");
-            let args = [("folder", folder), ("found", &found), ("wanted", &wanted)];
+            let args = [("folder", folder), ("found", &found), ("wanted", &expected)];
             Err(SiteTalk::OtherEngine.fill(lang, &args))
         }
         Some(_) | None => Ok(engine),
     }
 }
 
-/// Puts the folder `new` in the place of `out`, which is called `old` until it is removed.
-fn swap(new: &Path, out: &Path, old: &Path) -> io::Result<()> {
+/// Replaces `out` with `new`. The previous directory is renamed to `old` and then removed.
+fn replace_dir(new: &Path, out: &Path, old: &Path) -> io::Result<()> {
     if out.exists() {
         std::fs::rename(out, old)?;
     }

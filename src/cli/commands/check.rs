@@ -7,24 +7,24 @@ use crate::texts::Key as _;
 use crate::texts::Lang;
 use crate::texts::cli::{Help, Talk};
 
-use super::Verb;
-use crate::cli::clap_command_tree::{flag, positional, sub};
-use crate::cli::exit_codes::Exit;
-use crate::cli::output::console::Screen;
-use crate::cli::prepared_run::Prepared;
-use crate::cli::run_setup::load_given;
+use super::SubcommandSpec;
+use crate::cli::clap_command_tree::{flag, positional, subcommand};
+use crate::cli::exit_codes::CliExit;
+use crate::cli::output::console::CliScreen;
+use crate::cli::prepared_run::PreparedPlan;
+use crate::cli::run_setup::load_inputs;
 use crate::cli::shared_options;
 
-pub(super) const VERB: Verb = Verb { name: "check", alias: "denetle", define, run };
+pub(super) const VERB: SubcommandSpec =
+    SubcommandSpec { name: "check", alias: "denetle", define, run };
 
-/// The arguments of `check`.
 struct CheckArgs {
     files: Vec<String>,
     json: bool,
 }
 
 fn define(lang: Lang, names: (&'static str, &'static str)) -> clap::Command {
-    sub(lang, names, Help::Check, "DOSYA…")
+    subcommand(lang, names, Help::Check, "DOSYA…")
         .arg(
             positional(lang, "files", "DOSYA", Help::Files)
                 .num_args(1..)
@@ -34,39 +34,39 @@ fn define(lang: Lang, names: (&'static str, &'static str)) -> clap::Command {
         .arg(flag(lang, "json", None, Help::Json))
 }
 
-fn run(matches: &ArgMatches, screen: &mut Screen) -> Exit {
+fn run(matches: &ArgMatches, screen: &mut CliScreen) -> CliExit {
     check(
         &CheckArgs { files: shared_options::files(matches), json: matches.get_flag("json") },
         screen,
     )
 }
 
-/// Checks what a person named: scenarios one by one, manifests together.
-fn check(wishes: &CheckArgs, screen: &mut Screen) -> Exit {
-    let given = crate::cli::windows_support::input_files(&wishes.files);
+/// Checks each scenario separately and all manifests together.
+fn check(args: &CheckArgs, screen: &mut CliScreen) -> CliExit {
+    let inputs = crate::cli::windows_support::input_files(&args.files);
     let is_scenario = |name: &&String| name.ends_with(".ron");
     let scenarios: Vec<Vec<String>> =
-        given.iter().filter(is_scenario).map(|name| vec![name.clone()]).collect();
-    let rest: Vec<String> = given.iter().filter(|name| !is_scenario(name)).cloned().collect();
-    let mut worst = Exit::Fine;
-    for files in scenarios.into_iter().chain((!rest.is_empty()).then_some(rest)) {
-        match load_given(&files, &crate::scenario::Overrides::default(), wishes.json, screen) {
-            Ok(staged) => fine(&staged, wishes.json, screen),
+        inputs.iter().filter(is_scenario).map(|name| vec![name.clone()]).collect();
+    let manifests: Vec<String> = inputs.iter().filter(|name| !is_scenario(name)).cloned().collect();
+    let mut worst = CliExit::Success;
+    for files in scenarios.into_iter().chain((!manifests.is_empty()).then_some(manifests)) {
+        match load_inputs(&files, &crate::scenario::Overrides::default(), args.json, screen) {
+            Ok(prepared) => print_success(&prepared, args.json, screen),
             Err(exit) => worst = worst.max(exit),
         }
     }
     worst
 }
 
-fn fine(staged: &Prepared, as_json: bool, screen: &mut Screen) {
-    let (lang, plan) = (screen.lang, &staged.plan);
-    let file = staged.names.join(", ");
+fn print_success(prepared: &PreparedPlan, as_json: bool, screen: &mut CliScreen) {
+    let (lang, plan) = (screen.lang, &prepared.plan);
+    let file = prepared.names.join(", ");
     if as_json {
         let value = json!({
-            "schema": "prova.check/1", "files": staged.names, "ok": true, "title": plan.title,
+            "schema": "prova.check/1", "files": prepared.names, "ok": true, "title": plan.title,
             "nodes": plan.cluster.nodes.len(), "objects": plan.objects.len(),
             "steps": plan.steps.len(), "expectations": plan.expect.len(),
-            "remarks": staged.remarks,
+            "remarks": prepared.remarks,
         });
         screen.line(&value.to_string());
         return;
@@ -79,7 +79,7 @@ fn fine(staged: &Prepared, as_json: bool, screen: &mut Screen) {
         ("expects", plan.expect.len().to_string()),
     ];
     screen.line(&Talk::CheckedScenario.fill(lang, &args));
-    for remark in &staged.remarks {
+    for remark in &prepared.remarks {
         screen.line(&format!("  {remark}"));
     }
 }

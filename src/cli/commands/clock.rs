@@ -11,44 +11,49 @@ use crate::texts::cli::{Help, Talk};
 use crate::texts::serve::Serve;
 use crate::texts::{Key as _, Lang};
 
-use super::Verb;
+use super::SubcommandSpec;
 use super::serve::{kubeconfig_arg, speed_arg};
-use crate::cli::clap_command_tree::{choices, flag, positional, sub};
-use crate::cli::exit_codes::Exit;
-use crate::cli::output::console::Screen;
-use crate::cli::output::io_error_messages::reason;
+use crate::cli::clap_command_tree::{choices, flag, positional, subcommand};
+use crate::cli::exit_codes::CliExit;
+use crate::cli::output::console::CliScreen;
+use crate::cli::output::io_error_messages::describe_io_error;
 use crate::cli::serving::boot_served_cluster::fail;
-use crate::cli::serving::clock_endpoints::CLOCK;
+use crate::cli::serving::clock_endpoints::CLOCK_PATH;
 use crate::cli::serving::kubeconfig_location;
 use crate::cli::serving::real_time_pacing::Speed;
-use crate::cli::serving::save_as_scenario::Saved;
+use crate::cli::serving::save_as_scenario::SavedScenarioFile;
 use crate::cli::{number_format, shared_options};
 
-pub(super) const VERB: Verb = Verb { name: "clock", alias: "saat", define, run };
+pub(super) const VERB: SubcommandSpec =
+    SubcommandSpec { name: "clock", alias: "saat", define, run };
 
 /// A command, which is also the last segment of its endpoint.
-struct Command {
+struct ClockSubcommand {
     name: &'static str,
     alias: &'static str,
-    /// The field of the body that takes its value, and an example of that value.
+    /// The request body field for the command's argument, and an example value.
     value: Option<(&'static str, &'static str)>,
 }
 
-const COMMANDS: [Command; 8] = [
-    Command { name: "status", alias: "durum", value: None },
-    Command { name: "pause", alias: "duraklat", value: None },
-    Command { name: "play", alias: "oynat", value: None },
-    Command { name: "back", alias: "geri", value: Some(("duration", "30s")) },
-    Command { name: "forward", alias: "ileri", value: Some(("duration", "30s")) },
-    Command { name: "goto", alias: "git", value: Some(("time", "2m")) },
-    Command { name: "do", alias: "yap", value: Some(("step", "'crash(node(\"n2\"))'")) },
-    Command { name: "save", alias: "kaydet", value: Some(("file", "session.ron")) },
+const COMMANDS: [ClockSubcommand; 8] = [
+    ClockSubcommand { name: "status", alias: "durum", value: None },
+    ClockSubcommand { name: "pause", alias: "duraklat", value: None },
+    ClockSubcommand { name: "play", alias: "oynat", value: None },
+    ClockSubcommand { name: "back", alias: "geri", value: Some(("duration", "30s")) },
+    ClockSubcommand { name: "forward", alias: "ileri", value: Some(("duration", "30s")) },
+    ClockSubcommand { name: "goto", alias: "git", value: Some(("time", "2m")) },
+    ClockSubcommand { name: "do", alias: "yap", value: Some(("step", "'crash(node(\"n2\"))'")) },
+    ClockSubcommand { name: "save", alias: "kaydet", value: Some(("file", "session.ron")) },
 ];
 
 fn define(lang: Lang, names: (&'static str, &'static str)) -> clap::Command {
-    let commands = choices(lang, &COMMANDS.map(|it| it.name), &COMMANDS.map(|it| it.alias));
+    let commands = choices(
+        lang,
+        &COMMANDS.map(|command| command.name),
+        &COMMANDS.map(|command| command.alias),
+    );
     let command = positional(lang, "command", "KOMUT", Serve::ClockCommand);
-    sub(
+    subcommand(
         lang,
         names,
         Serve::ClockAbout,
@@ -61,25 +66,25 @@ fn define(lang: Lang, names: (&'static str, &'static str)) -> clap::Command {
     .arg(flag(lang, "json", None, Help::Json))
 }
 
-fn run(matches: &ArgMatches, screen: &mut Screen) -> Exit {
+fn run(matches: &ArgMatches, screen: &mut CliScreen) -> CliExit {
     let lang = screen.lang;
-    let answer = request(matches, lang).map_err(|why| (why, Exit::Usage));
-    match answer.and_then(|request| send(&request, matches, lang)) {
-        Ok(answer) if matches.get_flag("json") => screen.line(&answer.to_string()),
-        Ok(answer) => match answer.get("files").map(Vec::<Saved>::deserialize) {
+    let reply = build_request(matches, lang).map_err(|error| (error, CliExit::Usage));
+    match reply.and_then(|request| send(&request, matches, lang)) {
+        Ok(reply) if matches.get_flag("json") => screen.line(&reply.to_string()),
+        Ok(reply) => match reply.get("files").map(Vec::<SavedScenarioFile>::deserialize) {
             Some(saved) => saved.iter().flatten().for_each(|saved| screen.line(&saved.text(lang))),
-            None => screen.line(&status(&answer, lang)),
+            None => screen.line(&format_status(&reply, lang)),
         },
-        Err((why, exit)) => return fail(screen, &why, exit),
+        Err((error, exit)) => return fail(screen, &error, exit),
     }
-    Exit::Fine
+    CliExit::Success
 }
 
-/// Errors: a sentence about the command line.
-fn request(matches: &ArgMatches, lang: Lang) -> Result<Request, String> {
-    let word = shared_options::text(matches, "command").unwrap_or_default();
-    let named = COMMANDS.iter().find(|it| it.name == word || it.alias == word);
-    let Command { name, value, .. } = named.unwrap_or(&COMMANDS[0]);
+/// Errors: a usage message.
+fn build_request(matches: &ArgMatches, lang: Lang) -> Result<Request, String> {
+    let input = shared_options::text(matches, "command").unwrap_or_default();
+    let command = COMMANDS.iter().find(|command| command.name == input || command.alias == input);
+    let ClockSubcommand { name, value, .. } = command.unwrap_or(&COMMANDS[0]);
     let speed = matches.get_one::<Speed>("speed").map(Speed::to_string);
     if speed.is_some() && *name != "play" {
         return Err(Talk::Conflict.fill(lang, &[("word", "--speed"), ("other", *name)]));
@@ -91,7 +96,7 @@ fn request(matches: &ArgMatches, lang: Lang) -> Result<Request, String> {
             let path = std::path::absolute(&file).unwrap_or_else(|_| file.into());
             body["file"] = path.to_string_lossy().into();
         }
-        (Some((field, _)), Some(given)) => body[*field] = given.into(),
+        (Some((field, _)), Some(value)) => body[*field] = value.into(),
         (None, None) => {}
         (_, Some(_) | None) => {
             let example = format!("{name} {}", value.map_or("", |(_, example)| example));
@@ -99,44 +104,44 @@ fn request(matches: &ArgMatches, lang: Lang) -> Result<Request, String> {
         }
     }
     Ok(match *name {
-        "status" => Request::new("GET", CLOCK),
-        _ => Request::new("POST", format!("{CLOCK}/{name}")).with_body(JSON, &body),
+        "status" => Request::new("GET", CLOCK_PATH),
+        _ => Request::new("POST", format!("{CLOCK_PATH}/{name}")).with_body(JSON, &body),
     })
 }
 
-/// The server's answer.
+/// Sends the request and returns the response body.
 ///
-/// Errors: a sentence and the exit code.
-fn send(request: &Request, matches: &ArgMatches, lang: Lang) -> Result<Value, (String, Exit)> {
+/// Errors: a message and the exit code.
+fn send(request: &Request, matches: &ArgMatches, lang: Lang) -> Result<Value, (String, CliExit)> {
     let config = kubeconfig_location::find(shared_options::text(matches, "kubeconfig").as_deref());
-    let config = config.ok_or_else(|| (Serve::NoKubeconfig.text(lang).to_owned(), Exit::Files))?;
-    let unreachable = |key: Serve, why: std::io::Error| {
-        let args = [("server", config.clock.clone()), ("reason", reason(&why, lang))];
-        (key.fill(lang, &args), Exit::Files)
+    let config = config.ok_or_else(|| (Serve::NoKubeconfig.text(lang).to_owned(), CliExit::Io))?;
+    let unreachable = |key: Serve, error: std::io::Error| {
+        let args = [("server", config.clock.clone()), ("reason", describe_io_error(&error, lang))];
+        (key.fill(lang, &args), CliExit::Io)
     };
-    let mut client = Client::of_clock(&config).map_err(|why| {
-        let is_remote = why.kind() == std::io::ErrorKind::InvalidInput;
-        unreachable(if is_remote { Serve::NotLoopback } else { Serve::Unreachable }, why)
+    let mut client = Client::of_clock(&config).map_err(|error| {
+        let is_remote = error.kind() == std::io::ErrorKind::InvalidInput;
+        unreachable(if is_remote { Serve::NotLoopback } else { Serve::Unreachable }, error)
     })?;
     // A jump takes as long as the simulation needs.
     client.timeout = None;
-    let response = client.send(request).map_err(|why| unreachable(Serve::Unreachable, why))?;
-    let answer: Value = serde_json::from_slice(&response.body)
-        .map_err(|why| unreachable(Serve::Unreachable, why.into()))?;
-    let message = || answer["message"].as_str().unwrap_or_default().to_owned();
+    let response = client.send(request).map_err(|error| unreachable(Serve::Unreachable, error))?;
+    let reply: Value = serde_json::from_slice(&response.body)
+        .map_err(|error| unreachable(Serve::Unreachable, error.into()))?;
+    let message = || reply["message"].as_str().unwrap_or_default().to_owned();
     match response.status {
-        200 => Ok(answer),
-        400 => Err((message(), Exit::Usage)),
-        _ if request.target.ends_with("/save") => Err((message(), Exit::Files)),
-        _ => Err((message(), Exit::Failed)),
+        200 => Ok(reply),
+        400 => Err((message(), CliExit::Usage)),
+        _ if request.target.ends_with("/save") => Err((message(), CliExit::Io)),
+        _ => Err((message(), CliExit::Failed)),
     }
 }
 
-fn status(answer: &Value, lang: Lang) -> String {
-    let [now, furthest] = ["now_ns", "furthest_ns"].map(|name| answer[name].as_u64().unwrap_or(0));
+fn format_status(reply: &Value, lang: Lang) -> String {
+    let [now, furthest] = ["now_ns", "furthest_ns"].map(|name| reply[name].as_u64().unwrap_or(0));
     let moment = |nanos: u64| number_format::moment(lang, SimTime::from_nanos(nanos));
-    let speed = answer["speed"].as_str().unwrap_or_default().to_owned();
-    let state = if answer["paused"] == true { Serve::IsPaused } else { Serve::Plays };
+    let speed = reply["speed"].as_str().unwrap_or_default().to_owned();
+    let state = if reply["paused"] == true { Serve::IsPaused } else { Serve::Plays };
     let line = state.fill(lang, &[("now", moment(now)), ("speed", speed)]);
     if furthest <= now {
         return line;

@@ -16,21 +16,21 @@ use crate::texts::Lang;
 use crate::texts::cli::{Help, Talk};
 use crate::texts::verdict::{Compares, Results};
 
-use super::Verb;
-use crate::cli::clap_command_tree::{flag, positional, sub};
-use crate::cli::exit_codes::Exit;
+use super::SubcommandSpec;
+use crate::cli::clap_command_tree::{flag, positional, subcommand};
+use crate::cli::exit_codes::CliExit;
 use crate::cli::number_format;
-use crate::cli::output::console::{Paint, Screen};
-use crate::cli::output::progress::Progress;
-use crate::cli::prepared_run::Prepared;
+use crate::cli::output::console::{CliScreen, Paint};
+use crate::cli::output::progress::ProgressIndicator;
+use crate::cli::prepared_run::PreparedPlan;
 use crate::cli::reports::run_summary;
-use crate::cli::run_playback_loop::play;
-use crate::cli::run_setup::{begin, load_given};
+use crate::cli::run_playback_loop::advance_run;
+use crate::cli::run_setup::{load_inputs, start_run};
 use crate::cli::shared_options;
 
-pub(super) const VERB: Verb = Verb { name: "compare", alias: "karsilastir", define, run };
+pub(super) const VERB: SubcommandSpec =
+    SubcommandSpec { name: "compare", alias: "karsilastir", define, run };
 
-/// The arguments of `compare`.
 struct CompareArgs {
     /// Exactly two.
     files: Vec<String>,
@@ -39,13 +39,13 @@ struct CompareArgs {
 }
 
 fn define(lang: Lang, names: (&'static str, &'static str)) -> clap::Command {
-    sub(lang, names, Help::Compare, "DOSYA DOSYA")
+    subcommand(lang, names, Help::Compare, "DOSYA DOSYA")
         .arg(positional(lang, "files", "DOSYA", Help::Files).num_args(2).required(true))
         .args(shared_options::override_args(lang))
         .arg(flag(lang, "json", None, Help::Json))
 }
 
-fn run(matches: &ArgMatches, screen: &mut Screen) -> Exit {
+fn run(matches: &ArgMatches, screen: &mut CliScreen) -> CliExit {
     let args = CompareArgs {
         files: shared_options::texts(matches, "files"),
         overrides: shared_options::overrides(matches),
@@ -54,89 +54,96 @@ fn run(matches: &ArgMatches, screen: &mut Screen) -> Exit {
     compare(&args, screen)
 }
 
-/// A scenario that has been played to its end.
-struct Side {
-    staged: Prepared,
-    kept: OperatingCost,
+/// A scenario that has run to completion.
+struct ComparedRun {
+    prepared: PreparedPlan,
+    cost: OperatingCost,
     verdict: Arc<Verdict>,
-    /// Why it did not pass.
+    /// The reason why the run did not pass.
     reason: Option<String>,
 }
 
-/// Plays both and shows what each took.
-fn compare(wishes: &CompareArgs, screen: &mut Screen) -> Exit {
+/// Runs both scenarios and prints their costs.
+fn compare(args: &CompareArgs, screen: &mut CliScreen) -> CliExit {
     let mut sides = Vec::new();
-    for file in &wishes.files {
-        match side(file, wishes, screen) {
+    for file in &args.files {
+        match run_side(file, args, screen) {
             Ok(side) => sides.push(side),
             Err(exit) => return exit,
         }
     }
-    let [one, two] = sides.as_slice() else { return Exit::Usage };
-    let differing = differing(&one.staged.plan, &two.staged.plan);
-    if wishes.json {
+    let [left, right] = sides.as_slice() else { return CliExit::Usage };
+    let differing = differing_conditions(&left.prepared.plan, &right.prepared.plan);
+    if args.json {
         screen.line(&to_json(&sides, &differing, screen.lang).to_string());
     } else {
-        table((one, two), screen);
-        let by_hand = [one, two].map(|side| side.staged.plan.by_hand.is_some());
-        told(&differing, by_hand[0] != by_hand[1], screen);
-        reasons(&sides, screen);
+        print_table((left, right), screen);
+        let is_manual = [left, right].map(|side| side.prepared.plan.by_hand.is_some());
+        print_condition_note(&differing, is_manual[0] != is_manual[1], screen);
+        print_reasons(&sides, screen);
     }
-    let sides = [&one.verdict, &two.verdict].into_iter();
+    let sides = [&left.verdict, &right.verdict].into_iter();
     let worse = sides.max_by_key(|verdict| (verdict.found_a_bug(), verdict.status));
-    worse.map_or(Exit::Fine, |verdict| run_summary::exit_of(verdict))
+    worse.map_or(CliExit::Success, |verdict| run_summary::exit_code(verdict))
 }
 
-fn side(file: &String, wishes: &CompareArgs, screen: &mut Screen) -> Result<Side, Exit> {
-    let given = std::slice::from_ref(file);
-    let staged = load_given(given, &wishes.overrides, wishes.json, screen)?;
-    let mut run: Run = begin(&staged, screen)?;
-    play(&mut run, None, &mut [], &Progress::begin(Talk::Playing, screen));
-    let end = run.report();
-    let seen = run.seen().expect("a run that is begun here is observed");
-    let kept = OperatingCost::of(seen, run.now());
-    let reason = words::main_reason(&run, &end, screen.lang);
-    Ok(Side { staged, kept, verdict: end.verdict, reason })
+fn run_side(
+    file: &String,
+    args: &CompareArgs,
+    screen: &mut CliScreen,
+) -> Result<ComparedRun, CliExit> {
+    let files = std::slice::from_ref(file);
+    let prepared = load_inputs(files, &args.overrides, args.json, screen)?;
+    let mut run: Run = start_run(&prepared, screen)?;
+    advance_run(&mut run, None, &mut [], &ProgressIndicator::start(Talk::Playing, screen));
+    let report = run.report();
+    let observation = run.seen().expect("a run that is begun here is observed");
+    let cost = OperatingCost::of(observation, run.now());
+    let reason = words::main_reason(&run, &report, screen.lang);
+    Ok(ComparedRun { prepared, cost, verdict: report.verdict, reason })
 }
 
-/// What should be the same and is not: then the table compares more than two ways of running a shop.
-fn differing(one: &Plan, two: &Plan) -> Vec<Compares> {
-    // Commands are what differs; what strikes the machines must not.
-    let strikes = |plan: &Plan| {
+/// The conditions that differ between the scenarios and so make the comparison unfair.
+fn differing_conditions(left: &Plan, right: &Plan) -> Vec<Compares> {
+    // The commands may differ, but the injected faults must not.
+    let faults = |plan: &Plan| {
         let steps = plan.steps.iter().filter(|step| step.strikes());
         steps.map(|step: &PlannedStep| (step.at, step.action.value.clone())).collect::<Vec<_>>()
     };
     let same = [
-        (Compares::Machines, one.cluster.nodes == two.cluster.nodes),
-        (Compares::Images, one.cluster.images == two.cluster.images),
-        (Compares::Traffic, one.traffic == two.traffic),
-        (Compares::Faults, strikes(one) == strikes(two)),
-        (Compares::Length, one.until == two.until),
-        (Compares::Seed, one.seed == two.seed),
+        (Compares::Machines, left.cluster.nodes == right.cluster.nodes),
+        (Compares::Images, left.cluster.images == right.cluster.images),
+        (Compares::Traffic, left.traffic == right.traffic),
+        (Compares::Faults, faults(left) == faults(right)),
+        (Compares::Length, left.until == right.until),
+        (Compares::Seed, left.seed == right.seed),
     ];
-    same.into_iter().filter(|(_, same)| !same).map(|(what, _)| what).collect()
+    same.into_iter().filter(|(_, same)| !same).map(|(aspect, _)| aspect).collect()
 }
 
-fn table((one, two): (&Side, &Side), screen: &mut Screen) {
+fn print_table((left, right): (&ComparedRun, &ComparedRun), screen: &mut CliScreen) {
     let lang = screen.lang;
-    let number = |of: fn(&OperatingCost) -> u64| {
-        [one, two].map(|side| number_format::count(lang, of(&side.kept)))
+    let number = |metric: fn(&OperatingCost) -> u64| {
+        [left, right].map(|side| number_format::count(lang, metric(&side.cost)))
     };
     let mut rows = vec![
-        (Compares::Downtime, [one, two].map(|side| long(lang, side.kept.downtime))),
-        (Compares::Lost, number(|kept| kept.lost)),
-        (Compares::Actions, number(|kept| kept.actions)),
-        (Compares::Served, number(|kept| kept.served)),
-        (Compares::SetUp, number(|kept| kept.set_up)),
-        (Compares::Databases, number(|kept| kept.databases)),
-        (Compares::Missing, number(|kept| kept.served.saturating_sub(kept.most))),
-        (Compares::Nodes, [one, two].map(|side| machines(lang, &side.staged.plan))),
+        (Compares::Downtime, [left, right].map(|side| format_duration(lang, side.cost.downtime))),
+        (Compares::Lost, number(|cost| cost.lost)),
+        (Compares::Actions, number(|cost| cost.actions)),
+        (Compares::Served, number(|cost| cost.served)),
+        (Compares::SetUp, number(|cost| cost.set_up)),
+        (Compares::Databases, number(|cost| cost.databases)),
+        (Compares::Missing, number(|cost| cost.served.saturating_sub(cost.most))),
+        (
+            Compares::Nodes,
+            [left, right].map(|side| format_machine_count(lang, &side.prepared.plan)),
+        ),
     ];
-    if one.kept.databases.max(two.kept.databases) == 0 {
+    if left.cost.databases.max(right.cost.databases) == 0 {
         rows.retain(|(key, _)| !matches!(key, Compares::Databases | Compares::Missing));
     }
-    let titles = [one, two].map(|side| side.staged.plan.title.clone());
-    let statuses = [one, two].map(|side| words::status(side.verdict.status, lang).to_owned());
+    let titles = [left, right].map(|side| side.prepared.plan.title.clone());
+    let statuses = [left, right].map(|side| words::status(side.verdict.status, lang).to_owned());
     let width = |text: &str| text.chars().count();
     let first = rows.iter().map(|(key, _)| width(key.text(lang))).max().unwrap_or_default();
     let widths = [0, 1].map(|side| {
@@ -146,30 +153,40 @@ fn table((one, two): (&Side, &Side), screen: &mut Screen) {
     let line = |head: &str, cells: &[String; 2]| {
         format!("{head:<first$}  {:>2$}  {:>3$}", cells[0], cells[1], widths[0], widths[1])
     };
-    screen.line(&screen.painted(&line("", &titles), Paint::Bold));
-    for (place, (key, cells)) in rows.iter().enumerate() {
-        let paint = if place < 3 { Paint::Plain } else { Paint::Dim };
-        screen.line(&screen.painted(&line(key.text(lang), cells), paint));
+    screen.line(&screen.styled(&line("", &titles), Paint::Bold));
+    for (index, (key, cells)) in rows.iter().enumerate() {
+        let paint = if index < 3 { Paint::Plain } else { Paint::Dim };
+        screen.line(&screen.styled(&line(key.text(lang), cells), paint));
     }
     screen.line(&line(Results::Verdict.text(lang), &statuses));
 }
 
-/// Why a side did not pass, and what the verdicts assume.
-fn reasons(sides: &[Side], screen: &mut Screen) {
+/// Prints the reasons for failures and the verdicts' assumptions.
+fn print_reasons(sides: &[ComparedRun], screen: &mut CliScreen) {
     for side in sides {
         if let Some(reason) = &side.reason {
-            screen.wrapped("", &format!("{}: {reason}", side.staged.plan.title), Paint::Plain, 2);
+            screen.write_wrapped(
+                "",
+                &format!("{}: {reason}", side.prepared.plan.title),
+                Paint::Plain,
+                2,
+            );
         }
     }
     let lang = screen.lang;
-    let assumed = sides.iter().flat_map(|side| run_summary::assumptions(&side.verdict, lang));
-    for assumption in &assumed.collect::<OrderedSet<String>>() {
-        screen.wrapped("", assumption, Paint::Dim, 2);
+    let assumptions = sides.iter().flat_map(|side| run_summary::assumptions(&side.verdict, lang));
+    for assumption in &assumptions.collect::<OrderedSet<String>>() {
+        screen.write_wrapped("", assumption, Paint::Dim, 2);
     }
 }
 
-/// Says whether the conditions are the same; `is_managed_differently` if only one side has Kubernetes.
-fn told(differing: &[Compares], is_managed_differently: bool, screen: &mut Screen) {
+/// Prints whether the conditions are the same. `is_managed_differently` means that only one side uses
+/// Kubernetes.
+fn print_condition_note(
+    differing: &[Compares],
+    is_managed_differently: bool,
+    screen: &mut CliScreen,
+) {
     let lang = screen.lang;
     screen.line("");
     if differing.is_empty() {
@@ -178,16 +195,16 @@ fn told(differing: &[Compares], is_managed_differently: bool, screen: &mut Scree
         } else {
             Results::SameConditions.pair()
         };
-        screen.wrapped("", same.template(lang), Paint::Dim, 0);
+        screen.write_wrapped("", same.template(lang), Paint::Dim, 0);
         return;
     }
-    let what: Vec<&str> = differing.iter().map(|key| key.text(lang)).collect();
-    let text = Compares::Differs.fill(lang, &[("what", what.join(", "))]);
-    screen.wrapped("", &text, Paint::Bad, 0);
+    let aspects: Vec<&str> = differing.iter().map(|key| key.text(lang)).collect();
+    let text = Compares::Differs.fill(lang, &[("what", aspects.join(", "))]);
+    screen.write_wrapped("", &text, Paint::Bad, 0);
 }
 
-/// The machines that work, and those that only command.
-fn machines(lang: Lang, plan: &Plan) -> String {
+/// Formats the number of worker nodes plus control plane nodes.
+fn format_machine_count(lang: Lang, plan: &Plan) -> String {
     let nodes = number_format::count(lang, plan.cluster.nodes.len() as u64);
     match plan.cluster.control_planes {
         0 => nodes,
@@ -195,8 +212,8 @@ fn machines(lang: Lang, plan: &Plan) -> String {
     }
 }
 
-/// Hours, minutes and seconds.
-fn long(lang: Lang, span: Span) -> String {
+/// Formats a duration in hours, minutes and seconds.
+fn format_duration(lang: Lang, span: Span) -> String {
     let secs = span.as_secs();
     let (hours, minutes, seconds) = (secs / 3_600, secs / 60 % 60, secs % 60);
     let args = [("h", hours.to_string()), ("min", minutes.to_string()), ("s", seconds.to_string())];
@@ -208,21 +225,22 @@ fn long(lang: Lang, span: Span) -> String {
     key.fill(lang, &args)
 }
 
-fn to_json(sides: &[Side], differing: &[Compares], lang: Lang) -> Value {
-    let one = |side: &Side| {
-        let OperatingCost { downtime, lost, served, actions, set_up, databases, most } = side.kept;
+fn to_json(sides: &[ComparedRun], differing: &[Compares], lang: Lang) -> Value {
+    let side_json = |side: &ComparedRun| {
+        let OperatingCost { downtime, lost, served, actions, set_up, databases, most: max } =
+            side.cost;
         json!({
-            "files": side.staged.names, "title": side.staged.plan.title,
+            "files": side.prepared.names, "title": side.prepared.plan.title,
             "downtime_ms": downtime.as_millis(), "requests_lost": lost, "requests_served": served,
             "human_actions": actions, "set_up_actions": set_up,
-            "databases": databases, "orders_in_largest_database": most,
-            "nodes": side.staged.plan.cluster.nodes.len(),
-            "control_planes": side.staged.plan.cluster.control_planes,
+            "databases": databases, "orders_in_largest_database": max,
+            "nodes": side.prepared.plan.cluster.nodes.len(),
+            "control_planes": side.prepared.plan.cluster.control_planes,
             "status": side.verdict.status.word(), "reason": side.reason,
             "assumptions": run_summary::assumptions(&side.verdict, lang),
         })
     };
-    let runs: Vec<Value> = sides.iter().map(one).collect();
+    let runs: Vec<Value> = sides.iter().map(side_json).collect();
     let differing: Vec<&str> = differing.iter().map(|key| key.text(Lang::En)).collect();
     json!({"schema": "prova.compare/1", "runs": runs, "differing": differing})
 }

@@ -5,18 +5,19 @@ use clap::ArgMatches;
 use crate::texts::Lang;
 use crate::texts::cli::Help;
 
-use super::Verb;
-use crate::cli::clap_command_tree::{positional, sub};
-use crate::cli::exit_codes::Exit;
-use crate::cli::output::console::Screen;
+use super::SubcommandSpec;
+use crate::cli::clap_command_tree::{positional, subcommand};
+use crate::cli::exit_codes::CliExit;
+use crate::cli::output::console::CliScreen;
 use crate::cli::shared_options;
 use crate::cli::tui;
 use crate::cli::tui::event_loop::DashboardArgs;
 
-pub(super) const VERB: Verb = Verb { name: "dashboard", alias: "pano", define, run };
+pub(super) const VERB: SubcommandSpec =
+    SubcommandSpec { name: "dashboard", alias: "pano", define, run };
 
 fn define(lang: Lang, names: (&'static str, &'static str)) -> clap::Command {
-    sub(lang, names, Help::Dashboard, "[DOSYA…]")
+    subcommand(lang, names, Help::Dashboard, "[DOSYA…]")
         .arg(positional(lang, "files", "DOSYA", Help::DashboardFiles).num_args(1..))
         .arg(shared_options::kustomize_arg(lang))
         .args(shared_options::override_args(lang))
@@ -37,6 +38,6 @@ pub(super) fn parse(matches: &ArgMatches) -> DashboardArgs {
     }
 }
 
-fn run(matches: &ArgMatches, screen: &mut Screen) -> Exit {
+fn run(matches: &ArgMatches, screen: &mut CliScreen) -> CliExit {
     tui::event_loop::dashboard(&parse(matches), screen)
 }

@@ -21,36 +21,36 @@ use crate::texts::diagnostics;
 use crate::texts::minor_commands::Commands;
 use crate::texts::verdict::Explains;
 
-use super::Verb;
-use crate::cli::clap_command_tree::{flag, option, positional, sub};
-use crate::cli::commands::explain_audit_log::Audit;
+use super::SubcommandSpec;
+use crate::cli::clap_command_tree::{flag, option, positional, subcommand};
+use crate::cli::commands::explain_audit_log::AuditLogQuery;
 use crate::cli::commands::explain_etcd_keys;
-use crate::cli::commands::explain_network::Network;
-use crate::cli::commands::explain_who_can::WhoCan;
-use crate::cli::exit_codes::Exit;
-use crate::cli::output::console::{Paint, Screen};
-use crate::cli::output::progress::Progress;
+use crate::cli::commands::explain_network::NetworkQuery;
+use crate::cli::commands::explain_who_can::PermissionQuery;
+use crate::cli::exit_codes::CliExit;
+use crate::cli::output::console::{CliScreen, Paint};
+use crate::cli::output::progress::ProgressIndicator;
 use crate::cli::reports::run_summary;
-use crate::cli::run_playback_loop::play;
-use crate::cli::run_setup::{begin, load_given};
+use crate::cli::run_playback_loop::advance_run;
+use crate::cli::run_setup::{load_inputs, start_run};
 use crate::cli::shared_options;
 use crate::cli::{number_format, object_state};
 
-pub(super) const VERB: Verb = Verb { name: "explain", alias: "acikla", define, run };
+pub(super) const VERB: SubcommandSpec =
+    SubcommandSpec { name: "explain", alias: "acikla", define, run };
 
-/// The arguments of `explain`.
 struct ExplainArgs {
     /// A file or a diagnostic code.
-    what: String,
+    subject: String,
     object: Option<String>,
-    /// The time, as written.
+    /// The time, unparsed.
     at: Option<String>,
     overrides: Overrides,
     json: bool,
 }
 
 fn define(lang: Lang, names: (&'static str, &'static str)) -> clap::Command {
-    sub(lang, names, Help::Explain, "DOSYA --at 2m NESNE | P0201")
+    subcommand(lang, names, Help::Explain, "DOSYA --at 2m NESNE | P0201")
         .arg(positional(lang, "what", "DOSYA", Help::ExplainWhat).required(true))
         .arg(positional(lang, "object", "NESNE", Help::ExplainObject))
         .arg(option(lang, ("at", "an"), "2m30s", Help::At))
@@ -58,9 +58,9 @@ fn define(lang: Lang, names: (&'static str, &'static str)) -> clap::Command {
         .arg(flag(lang, "json", None, Help::Json))
 }
 
-fn run(matches: &ArgMatches, screen: &mut Screen) -> Exit {
+fn run(matches: &ArgMatches, screen: &mut CliScreen) -> CliExit {
     let args = ExplainArgs {
-        what: shared_options::text(matches, "what").unwrap_or_default(),
+        subject: shared_options::text(matches, "what").unwrap_or_default(),
         object: shared_options::text(matches, "object"),
         at: shared_options::text(matches, "at"),
         overrides: shared_options::overrides(matches),
@@ -69,112 +69,109 @@ fn run(matches: &ArgMatches, screen: &mut Screen) -> Exit {
     explain(&args, screen)
 }
 
-/// Columns of the labels.
-const LABEL: usize = 14;
+const LABEL_WIDTH: usize = 14;
 
 /// Explains a code or an object.
-fn explain(wishes: &ExplainArgs, screen: &mut Screen) -> Exit {
-    if is_code(&wishes.what) && wishes.object.is_none() {
-        return page(&wishes.what, screen);
+fn explain(args: &ExplainArgs, screen: &mut CliScreen) -> CliExit {
+    if is_diagnostic_code(&args.subject) && args.object.is_none() {
+        return print_diagnostic_page(&args.subject, screen);
     }
-    let who_can = wishes.object.as_deref().and_then(WhoCan::read);
-    let audit = wishes.object.as_deref().and_then(Audit::read);
-    let prefix = wishes.object.clone().filter(|word| word.starts_with('/'));
-    let question = match question(wishes, screen.lang) {
-        Ok(question) => question,
-        Err(text) => return refuse(&text, screen),
+    let who_can = args.object.as_deref().and_then(PermissionQuery::parse);
+    let audit = args.object.as_deref().and_then(AuditLogQuery::parse);
+    let prefix = args.object.clone().filter(|arg| arg.starts_with('/'));
+    let query = match parse_query(args, screen.lang) {
+        Ok(query) => query,
+        Err(text) => return usage_error(&text, screen),
     };
-    let staged = match load_given(
-        std::slice::from_ref(&wishes.what),
-        &wishes.overrides,
-        wishes.json,
+    let prepared = match load_inputs(
+        std::slice::from_ref(&args.subject),
+        &args.overrides,
+        args.json,
         screen,
     ) {
-        Ok(staged) => staged,
+        Ok(prepared) => prepared,
         Err(exit) => return exit,
     };
-    let at = question.at.unwrap_or(staged.plan.until);
-    if at > staged.plan.until {
-        let (lang, end) = (screen.lang, staged.plan.until);
-        let args =
+    let at = query.at.unwrap_or(prepared.plan.until);
+    if at > prepared.plan.until {
+        let (lang, end) = (screen.lang, prepared.plan.until);
+        let params =
             [("end", number_format::moment(lang, end)), ("at", number_format::moment(lang, at))];
-        return refuse(&Talk::AfterEnd.fill(lang, &args), screen);
+        return usage_error(&Talk::AfterEnd.fill(lang, &params), screen);
     }
-    let mut run = match begin(&staged, screen) {
+    let mut run = match start_run(&prepared, screen) {
         Ok(run) => run,
         Err(exit) => return exit,
     };
-    play(&mut run, Some(at), &mut [], &Progress::begin(Talk::Playing, screen));
+    advance_run(&mut run, Some(at), &mut [], &ProgressIndicator::start(Talk::Playing, screen));
     if let Some(who_can) = who_can {
-        return who_can.answer(&run, wishes.json, screen);
+        return who_can.print(&run, args.json, screen);
     }
-    if let Some(network) = wishes.object.as_deref().and_then(Network::read) {
-        return network.answer(&run, wishes.json, screen);
+    if let Some(network) = args.object.as_deref().and_then(NetworkQuery::parse) {
+        return network.print(&run, args.json, screen);
     }
     if let Some(audit) = audit {
-        return audit.answer(&run, wishes.json, screen);
+        return audit.print(&run, args.json, screen);
     }
     match prefix {
-        Some(prefix) => explain_etcd_keys::show(&run, &prefix, wishes.json, screen),
-        None => answer(&run, &question, wishes.json, screen),
+        Some(prefix) => explain_etcd_keys::show(&run, &prefix, args.json, screen),
+        None => explain_object(&run, &query, args.json, screen),
     }
 }
 
-fn refuse(text: &str, screen: &mut Screen) -> Exit {
-    screen.complain(&format!("{}: {text}", Talk::Error.text(screen.lang)));
-    Exit::Usage
+fn usage_error(text: &str, screen: &mut CliScreen) -> CliExit {
+    screen.error(&format!("{}: {text}", Talk::Error.text(screen.lang)));
+    CliExit::Usage
 }
 
-fn is_code(word: &str) -> bool {
-    let digits = word.strip_prefix(['P', 'p']);
+fn is_diagnostic_code(arg: &str) -> bool {
+    let digits = arg.strip_prefix(['P', 'p']);
     digits.is_some_and(|digits| {
         !digits.is_empty() && digits.bytes().all(|byte| byte.is_ascii_digit())
     })
 }
 
-fn page(code: &str, screen: &mut Screen) -> Exit {
+fn print_diagnostic_page(code: &str, screen: &mut CliScreen) -> CliExit {
     let lang = screen.lang;
     let Some(entry) = diagnostics::find(code) else {
         let mut text = Talk::UnknownCode.fill(lang, &[("word", code)]);
-        let near = nearest(&code.to_uppercase(), diagnostics::all().map(|entry| entry.code));
-        if !near.is_empty() {
-            let hint = Talk::DidYouMean.fill(lang, &[("names", near.join(", "))]);
+        let similar = nearest(&code.to_uppercase(), diagnostics::all().map(|entry| entry.code));
+        if !similar.is_empty() {
+            let hint = Talk::DidYouMean.fill(lang, &[("names", similar.join(", "))]);
             text.push_str(&format!("\n  {hint}"));
         }
-        return refuse(&text, screen);
+        return usage_error(&text, screen);
     };
     for line in diagnostics::page(entry, lang).lines() {
-        screen.wrapped("", line, Paint::Plain, 0);
+        screen.write_wrapped("", line, Paint::Plain, 0);
     }
-    Exit::Fine
+    CliExit::Success
 }
 
-/// What is asked.
-struct Question {
-    /// The object, perhaps only the beginning of its name.
+struct ObjectQuery {
+    /// The object. Its name may be a prefix.
     object: ObjectRef,
-    /// As it was written.
-    word: String,
-    /// The moment; none means the end.
+    /// The original argument.
+    arg: String,
+    /// The time. `None` means the end of the run.
     at: Option<SimTime>,
 }
 
-fn question(wishes: &ExplainArgs, lang: Lang) -> Result<Question, String> {
-    let Some(word) = wishes.object.clone() else {
+fn parse_query(args: &ExplainArgs, lang: Lang) -> Result<ObjectQuery, String> {
+    let Some(arg) = args.object.clone() else {
         let missing = Talk::Missing.fill(lang, &[("word", "pod/…")]);
         return Err(format!("{missing}. {}", Commands::ExplainHint.text(lang)));
     };
-    // Who may do something, who did it, and which way a request takes, is asked of no object.
-    let of_nobody = WhoCan::read(&word).is_some()
-        || Audit::read(&word).is_some()
-        || Network::read(&word).is_some();
-    let word = if of_nobody { "pod".to_owned() } else { word };
-    // A key of etcd is no object: it is looked up as it is.
-    let name = if word.starts_with('/') { "*" } else { word.trim_end_matches(['*', '…', '.']) };
+    // Permission, audit and network queries do not refer to an object.
+    let needs_no_object = PermissionQuery::parse(&arg).is_some()
+        || AuditLogQuery::parse(&arg).is_some()
+        || NetworkQuery::parse(&arg).is_some();
+    let arg = if needs_no_object { "pod".to_owned() } else { arg };
+    // An etcd key is not an object reference; it is looked up directly.
+    let name = if arg.starts_with('/') { "*" } else { arg.trim_end_matches(['*', '…', '.']) };
     let name = if name.contains('/') { name.to_owned() } else { format!("pod/{name}") };
-    let object =
-        name.parse().map_err(|_| Talk::BadObject.fill(lang, &[("word", word.as_str())]))?;
-    let at = match &wishes.at {
+    let object = name.parse().map_err(|_| Talk::BadObject.fill(lang, &[("word", arg.as_str())]))?;
+    let at = match &args.at {
         None => None,
         Some(text) => {
             let span: Result<Duration, _> = text.parse();
@@ -182,170 +179,192 @@ fn question(wishes: &ExplainArgs, lang: Lang) -> Result<Question, String> {
             Some(SimTime::ZERO + span.0)
         }
     };
-    Ok(Question { object, word, at })
+    Ok(ObjectQuery { object, arg, at })
 }
 
-fn answer(run: &Run, question: &Question, as_json: bool, screen: &mut Screen) -> Exit {
+fn explain_object(
+    run: &Run,
+    query: &ObjectQuery,
+    as_json: bool,
+    screen: &mut CliScreen,
+) -> CliExit {
     let lang = screen.lang;
-    let Some(seen) = run.seen() else { return Exit::Fine };
-    let found = candidates(&question.object, seen);
-    let Some(key) = found.first().cloned() else {
-        let args =
-            [("at", number_format::moment(lang, run.now())), ("word", question.word.clone())];
+    let Some(observation) = run.seen() else { return CliExit::Success };
+    let keys = find_matching_objects(&query.object, observation);
+    let Some(key) = keys.first().cloned() else {
+        let args = [("at", number_format::moment(lang, run.now())), ("word", query.arg.clone())];
         let mut text = Talk::UnknownObject.fill(lang, &args);
-        let near = neighbours(&question.object, seen);
-        if !near.is_empty() {
-            let hint = Talk::DidYouMean.fill(lang, &[("names", near.join(", "))]);
+        let similar = similar_objects(&query.object, observation);
+        if !similar.is_empty() {
+            let hint = Talk::DidYouMean.fill(lang, &[("names", similar.join(", "))]);
             text.push_str(&format!("\n  {hint}"));
         }
-        return refuse(&text, screen);
+        return usage_error(&text, screen);
     };
-    let kind = question.object.kind;
-    let mut reasons = explain_held(seen, (kind, &key), run.now());
-    // While etcd is full, no object can change; that comes before its own history.
-    if let Some(fact) = seen.etcd_alarm().filter(|fact| reasons.iter().all(|own| own.fact != *fact))
+    let kind = query.object.kind;
+    let mut reasons = explain_held(observation, (kind, &key), run.now());
+    // While etcd is full no object can change, so list that cause first.
+    if let Some(fact) =
+        observation.etcd_alarm().filter(|fact| reasons.iter().all(|reason| reason.fact != *fact))
     {
         reasons.insert(0, Reason { fact, depth: 0 });
     }
     if as_json {
         let causes = behind_scaling(run, &reasons, Lang::En);
-        screen.line(&to_json((kind, &key), run.now(), seen, &causes).to_string());
-        return Exit::Fine;
+        screen.line(&to_json((kind, &key), run.now(), observation, &causes).to_string());
+        return CliExit::Success;
     }
-    if found.len() > 1 {
+    if keys.len() > 1 {
         let others: Vec<String> =
-            found.iter().skip(1).take(5).map(|key| key.name.to_string()).collect();
-        screen.talk(&Explains::Others.fill(lang, &[("names", others.join(", "))]));
+            keys.iter().skip(1).take(5).map(|key| key.name.to_string()).collect();
+        screen.info(&Explains::Others.fill(lang, &[("names", others.join(", "))]));
     }
-    told(run.now(), (kind, &key), (seen, &behind_scaling(run, &reasons, lang)), screen);
-    Exit::Fine
+    print_explanation(
+        run.now(),
+        (kind, &key),
+        (observation, &behind_scaling(run, &reasons, lang)),
+        screen,
+    );
+    CliExit::Success
 }
 
-/// The object of that name, or those whose name begins so; also one that is gone already.
-fn candidates(of: &ObjectRef, seen: &Observation) -> Vec<ObjectKey> {
-    let exact = ObjectKey::new(of.namespace.as_str(), of.name.as_str());
-    let known =
-        seen.model.get(of.kind, &exact).is_some() || seen.facts.newest(of.kind, &exact).is_some();
-    if known {
+/// Finds the object with this name, even if it was deleted, or else all objects with this name prefix.
+fn find_matching_objects(target: &ObjectRef, observation: &Observation) -> Vec<ObjectKey> {
+    let exact = ObjectKey::new(target.namespace.as_str(), target.name.as_str());
+    let exists = observation.model.get(target.kind, &exact).is_some()
+        || observation.facts.newest(target.kind, &exact).is_some();
+    if exists {
         return vec![exact];
     }
-    let fits = |key: &ObjectKey| {
-        key.name.starts_with(of.name.as_str())
-            && (key.namespace == of.namespace || !of.kind.is_namespaced())
+    let is_match = |key: &ObjectKey| {
+        key.name.starts_with(target.name.as_str())
+            && (key.namespace == target.namespace || !target.kind.is_namespaced())
     };
-    let mut found: Vec<(bool, ObjectKey)> = Vec::new();
-    for object in seen.model.all(of.kind) {
+    let mut keys: Vec<(bool, ObjectKey)> = Vec::new();
+    for object in observation.model.all(target.kind) {
         let healthy = crate::api::Pod::of(object).is_some_and(|pod| pod.is_ready());
-        if fits(&object.key()) {
-            found.push((healthy, object.key()));
+        if is_match(&object.key()) {
+            keys.push((healthy, object.key()));
         }
     }
-    // Who asks "why?" has trouble in mind.
-    found.sort();
-    found.into_iter().map(|(_, key)| key).collect()
+    // Unhealthy pods sort first, since they most likely need explaining.
+    keys.sort();
+    keys.into_iter().map(|(_, key)| key).collect()
 }
 
-fn neighbours(of: &ObjectRef, seen: &Observation) -> Vec<String> {
-    let keys: Vec<ObjectKey> = seen.model.all(of.kind).map(|object| object.key()).collect();
-    // The same name in another namespace is the nearest of all.
-    let mut near: Vec<&ObjectKey> = keys.iter().filter(|key| key.name == of.name).collect();
-    if near.is_empty() {
-        let names = nearest(&of.name, keys.iter().map(|key| key.name.as_str()));
-        let own = |name: &String| keys.iter().find(|key| key.name == *name);
-        near = names.iter().filter_map(own).collect();
+fn similar_objects(target: &ObjectRef, observation: &Observation) -> Vec<String> {
+    let keys: Vec<ObjectKey> =
+        observation.model.all(target.kind).map(|object| object.key()).collect();
+    // The same name in another namespace is the best suggestion.
+    let mut similar: Vec<&ObjectKey> = keys.iter().filter(|key| key.name == target.name).collect();
+    if similar.is_empty() {
+        let names = nearest(&target.name, keys.iter().map(|key| key.name.as_str()));
+        let find_key = |name: &String| keys.iter().find(|key| key.name == *name);
+        similar = names.iter().filter_map(find_key).collect();
     }
-    if near.is_empty() {
-        near = keys.iter().take(5).collect();
+    if similar.is_empty() {
+        similar = keys.iter().take(5).collect();
     }
-    let word = |key: &ObjectKey| {
+    let format_ref = |key: &ObjectKey| {
         let (namespace, name) = (key.namespace.to_string(), key.name.to_string());
-        ObjectRef { kind: of.kind, namespace, name }.to_string()
+        ObjectRef { kind: target.kind, namespace, name }.to_string()
     };
-    near.into_iter().map(word).collect()
+    similar.into_iter().map(format_ref).collect()
 }
 
-fn told(
+fn print_explanation(
     at: SimTime,
     (kind, key): (Kind, &ObjectKey),
-    (seen, causes): (&Observation, &[Cause]),
-    screen: &mut Screen,
+    (observation, causes): (&Observation, &[Cause]),
+    screen: &mut CliScreen,
 ) {
     let lang = screen.lang;
     let args = [("object", object_state::name(kind, key)), ("at", number_format::moment(lang, at))];
     let title = Explains::State.fill(lang, &args);
-    screen.line(&screen.painted(&title, Paint::Bold));
-    match seen.model.get(kind, key) {
+    screen.line(&screen.styled(&title, Paint::Bold));
+    match observation.model.get(kind, key) {
         None => screen.line(&format!("  {}", Explains::Gone.text(lang))),
         Some(object) => {
-            for (label, text) in object_state::rows(object, &seen.model, lang) {
-                screen.wrapped(&format!("  {label:LABEL$} "), &text, Paint::Plain, LABEL + 3);
+            for (label, text) in object_state::rows(object, &observation.model, lang) {
+                screen.write_wrapped(
+                    &format!("  {label:LABEL_WIDTH$} "),
+                    &text,
+                    Paint::Plain,
+                    LABEL_WIDTH + 3,
+                );
             }
         }
     }
     screen.line("");
-    screen.line(&screen.painted(Explains::Why.text(lang), Paint::Bold));
+    screen.line(&screen.styled(Explains::Why.text(lang), Paint::Bold));
     if causes.is_empty() {
         screen.line(&format!("  {}", Explains::NoCause.text(lang)));
     }
     let mut depth = None;
-    for cause in telling(causes, seen) {
-        let Some((when, text)) = sentence(cause, seen, lang) else { continue };
+    for cause in informative_causes(causes, observation) {
+        let Some((time, text)) = describe_cause(cause, observation, lang) else { continue };
         let reason = cause.reason;
-        let word = match depth {
+        let connector = match depth {
             None => "",
             Some(before) if before == reason.depth => Explains::Beside.text(lang),
             Some(_) => Explains::Because.text(lang),
         };
         depth = Some(reason.depth);
-        let stamp = screen.painted(&number_format::stamp(lang, when), Paint::Dim);
-        let head = format!("  {stamp} {word:<8} ");
-        let hang = 2 + number_format::stamp(lang, when).chars().count() + 10;
-        screen.wrapped(&head, &text, Paint::Plain, hang);
+        let stamp = screen.styled(&number_format::stamp(lang, time), Paint::Dim);
+        let head = format!("  {stamp} {connector:<8} ");
+        let indent = 2 + number_format::stamp(lang, time).chars().count() + 10;
+        screen.write_wrapped(&head, &text, Paint::Plain, indent);
     }
 }
 
-fn sentence(cause: &Cause, seen: &Observation, lang: Lang) -> Option<(SimTime, String)> {
-    cause.told.clone().or_else(|| run_summary::sentence(cause.reason.fact, seen, lang))
+fn describe_cause(
+    cause: &Cause,
+    observation: &Observation,
+    lang: Lang,
+) -> Option<(SimTime, String)> {
+    cause.told.clone().or_else(|| run_summary::sentence(cause.reason.fact, observation, lang))
 }
 
-/// The links that say something: without "it changed", without the election of who looked first.
-fn telling<'a>(causes: &'a [Cause], seen: &Observation) -> Vec<&'a Cause> {
+/// Drops generic changes and leader elections from the causal chain.
+fn informative_causes<'a>(causes: &'a [Cause], observation: &Observation) -> Vec<&'a Cause> {
     let mut shown = Vec::new();
-    let says = |cause: &&Cause| {
+    let is_informative = |cause: &&Cause| {
         if cause.told.is_some() {
             return true;
         }
-        let Some(fact) = seen.facts.get(cause.reason.fact) else { return false };
-        let Some(told) = tell(fact, &seen.directory).into_iter().next() else { return false };
-        if told.what == "object.columns" {
-            // Of an object that changes step by step the last step is enough.
-            let is_first = !shown.contains(&told.object);
-            shown.push(told.object);
+        let Some(fact) = observation.facts.get(cause.reason.fact) else { return false };
+        let Some(event) = tell(fact, &observation.directory).into_iter().next() else {
+            return false;
+        };
+        if event.what == "object.columns" {
+            // For an object that changes in steps, show only the last one.
+            let is_first = !shown.contains(&event.object);
+            shown.push(event.object);
             return is_first;
         }
-        !matches!(told.what, "object.changed" | "lease.leader")
+        !matches!(event.what, "object.changed" | "lease.leader")
     };
-    let kept: Vec<&Cause> = causes.iter().filter(says).collect();
-    if kept.is_empty() { causes.iter().collect() } else { kept }
+    let informative: Vec<&Cause> = causes.iter().filter(is_informative).collect();
+    if informative.is_empty() { causes.iter().collect() } else { informative }
 }
 
 fn to_json(
     (kind, key): (Kind, &ObjectKey),
     at: SimTime,
-    seen: &Observation,
+    observation: &Observation,
     causes: &[Cause],
 ) -> Value {
     let chain: Vec<Value> = causes
         .iter()
         .filter_map(|cause| {
-            let (when, text) = sentence(cause, seen, Lang::En)?;
+            let (time, text) = describe_cause(cause, observation, Lang::En)?;
             let reason = cause.reason;
-            Some(json!({"fact": reason.fact.0, "depth": reason.depth, "at_ns": when.as_nanos(), "text": text}))
+            Some(json!({"fact": reason.fact.0, "depth": reason.depth, "at_ns": time.as_nanos(), "text": text}))
         })
         .collect();
-    let object = seen.model.get(kind, key);
+    let object = observation.model.get(kind, key);
     let state: Vec<Value> = object
-        .map(|object| object_state::rows(object, &seen.model, Lang::En))
+        .map(|object| object_state::rows(object, &observation.model, Lang::En))
         .unwrap_or_default()
         .into_iter()
         .map(|(label, text)| json!([label, text]))
@@ -361,8 +380,12 @@ mod tests {
     use super::*;
 
     #[test]
-    fn codes_are_told_from_files() {
-        assert!(is_code("P0201") && is_code("p4"));
-        assert!(!is_code("P") && !is_code("pod.ron") && !is_code("scenarios/a.ron"));
+    fn diagnostic_codes_are_distinguished_from_file_names() {
+        assert!(is_diagnostic_code("P0201") && is_diagnostic_code("p4"));
+        assert!(
+            !is_diagnostic_code("P")
+                && !is_diagnostic_code("pod.ron")
+                && !is_diagnostic_code("scenarios/a.ron")
+        );
     }
 }

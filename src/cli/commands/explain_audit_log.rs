@@ -1,6 +1,6 @@
 //! `prova explain FILE "audit delete deployments -n shop"`: queries the API servers' audit log.
 //!
-//! What the words leave open does not matter: `audit` alone shows the whole trail.
+//! All filters are optional: `audit` alone shows the whole log.
 
 use crate::api::Kind;
 use crate::kernel::SimTime;
@@ -10,106 +10,117 @@ use crate::texts::Key as _;
 use crate::texts::cli::Trail;
 use crate::wire::audit_event::AuditEvent;
 
-use crate::cli::exit_codes::Exit;
+use crate::cli::exit_codes::CliExit;
 use crate::cli::number_format;
-use crate::cli::output::console::{Paint, Screen};
+use crate::cli::output::console::{CliScreen, Paint};
 
-/// How the question begins.
+/// The keyword that starts an audit query.
 const AUDIT: &str = "audit";
 
-/// The verbs of the API.
 const VERBS: [&str; 7] = ["get", "list", "watch", "create", "update", "patch", "delete"];
 
-/// Which entries?
+/// A filter for audit log entries.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub(in crate::cli) struct Audit {
+pub(in crate::cli) struct AuditLogQuery {
     verb: Option<String>,
     kind: Option<Kind>,
-    /// The beginning of the object's name.
+    /// A prefix of the object's name.
     name: String,
     namespace: Option<String>,
     user: Option<String>,
 }
 
-impl Audit {
-    /// Reads `audit [VERB] [RESOURCE[/NAME]] [-n NAMESPACE] [--user USER]`; none for any other question.
-    pub(in crate::cli) fn read(text: &str) -> Option<Audit> {
+impl AuditLogQuery {
+    /// Parses `audit [VERB] [RESOURCE[/NAME]] [-n NAMESPACE] [--user USER]`. Returns `None` for any other
+    /// query.
+    pub(in crate::cli) fn parse(text: &str) -> Option<AuditLogQuery> {
         let mut words = text.split_whitespace();
         if words.next() != Some(AUDIT) {
             return None;
         }
-        let mut asked = Audit::default();
+        let mut query = AuditLogQuery::default();
         while let Some(word) = words.next() {
             match word {
-                "-n" | "--namespace" => asked.namespace = Some(words.next()?.to_owned()),
-                "--user" => asked.user = Some(words.next()?.to_owned()),
-                verb if VERBS.contains(&verb) => asked.verb = Some(verb.to_owned()),
-                what => {
-                    let (kind, name) = what.split_once('/').unwrap_or((what, ""));
-                    asked.kind = Some(kind.parse().ok()?);
-                    name.clone_into(&mut asked.name);
+                "-n" | "--namespace" => query.namespace = Some(words.next()?.to_owned()),
+                "--user" => query.user = Some(words.next()?.to_owned()),
+                verb if VERBS.contains(&verb) => query.verb = Some(verb.to_owned()),
+                resource => {
+                    let (kind, name) = resource.split_once('/').unwrap_or((resource, ""));
+                    query.kind = Some(kind.parse().ok()?);
+                    name.clone_into(&mut query.name);
                 }
             }
         }
-        Some(asked)
+        Some(query)
     }
 
-    fn means(&self, event: &AuditEvent) -> bool {
-        let is =
-            |wanted: &Option<String>, found: &str| wanted.as_ref().is_none_or(|own| own == found);
-        is(&self.verb, event.verb)
+    fn matches(&self, event: &AuditEvent) -> bool {
+        let field_matches = |expected: &Option<String>, actual: &str| {
+            expected.as_ref().is_none_or(|value| value == actual)
+        };
+        field_matches(&self.verb, event.verb)
             && self.kind.is_none_or(|kind| kind == event.kind)
             && event.key.name.starts_with(&self.name)
-            && is(&self.namespace, &event.key.namespace)
-            && (is(&self.user, &event.user) || self.user.as_deref() == event.acts_as.as_deref())
+            && field_matches(&self.namespace, &event.key.namespace)
+            && (field_matches(&self.user, &event.user)
+                || self.user.as_deref() == event.acts_as.as_deref())
     }
 
-    /// Shows the entries up to this moment, oldest first.
-    pub(in crate::cli) fn answer(&self, run: &Run, as_json: bool, screen: &mut Screen) -> Exit {
-        let Some(seen) = run.seen() else { return Exit::Fine };
-        let found: Vec<_> = seen.trail.iter().filter(|(_, event)| self.means(event)).collect();
+    /// Prints the matching entries so far, oldest first.
+    pub(in crate::cli) fn print(
+        &self,
+        run: &Run,
+        as_json: bool,
+        screen: &mut CliScreen,
+    ) -> CliExit {
+        let Some(observation) = run.seen() else { return CliExit::Success };
+        let entries: Vec<_> =
+            observation.trail.iter().filter(|(_, event)| self.matches(event)).collect();
         if as_json {
-            found.iter().for_each(|(at, event)| screen.line(&audit_json(*at, event).to_string()));
-            return Exit::Fine;
+            entries.iter().for_each(|(at, event)| screen.line(&audit_json(*at, event).to_string()));
+            return CliExit::Success;
         }
         let lang = screen.lang;
         let args = [
             ("at", number_format::moment(lang, run.now())),
-            ("count", number_format::count(lang, found.len() as u64)),
+            ("count", number_format::count(lang, entries.len() as u64)),
         ];
-        screen.line(&screen.painted(&Trail::Title.fill(lang, &args), Paint::Bold));
-        if found.is_empty() {
-            let why = if seen.trail.is_empty() { Trail::NoPolicy } else { Trail::Nothing };
-            screen.wrapped("  ", why.text(lang), Paint::Plain, 2);
+        screen.line(&screen.styled(&Trail::Title.fill(lang, &args), Paint::Bold));
+        if entries.is_empty() {
+            let reason =
+                if observation.trail.is_empty() { Trail::NoPolicy } else { Trail::Nothing };
+            screen.write_wrapped("  ", reason.text(lang), Paint::Plain, 2);
         }
-        let width = found.iter().map(|(_, event)| who(event).chars().count()).max().unwrap_or(0);
-        found.iter().for_each(|(at, event)| line((*at, event.as_ref()), width, screen));
-        Exit::Fine
+        let width =
+            entries.iter().map(|(_, event)| format_user(event).chars().count()).max().unwrap_or(0);
+        entries.iter().for_each(|(at, event)| print_entry((*at, event.as_ref()), width, screen));
+        CliExit::Success
     }
 }
 
-/// `ayse`, `kubernetes-admin → ayse` for somebody who acts as somebody else.
-fn who(event: &AuditEvent) -> String {
+/// Formats the user as `ayse`, or as `kubernetes-admin → ayse` for impersonation.
+fn format_user(event: &AuditEvent) -> String {
     let user = if event.user.is_empty() { "?" } else { event.user.as_str() };
-    event.acts_as.as_ref().map_or_else(|| user.to_owned(), |as_whom| format!("{user} → {as_whom}"))
+    event.acts_as.as_ref().map_or_else(|| user.to_owned(), |target| format!("{user} → {target}"))
 }
 
-fn line((at, event): (SimTime, &AuditEvent), width: usize, screen: &mut Screen) {
-    let part = if event.part.is_empty() { String::new() } else { format!("/{}", event.part) };
+fn print_entry((at, event): (SimTime, &AuditEvent), width: usize, screen: &mut CliScreen) {
+    let subresource =
+        if event.part.is_empty() { String::new() } else { format!("/{}", event.part) };
     let namespace = &event.key.namespace;
-    let place = if namespace.is_empty() { String::new() } else { format!("{namespace}/") };
-    let stamp = screen.painted(&number_format::stamp(screen.lang, at), Paint::Dim);
+    let prefix = if namespace.is_empty() { String::new() } else { format!("{namespace}/") };
+    let stamp = screen.styled(&number_format::stamp(screen.lang, at), Paint::Dim);
     let code = if event.code == 0 { String::new() } else { event.code.to_string() };
     let head = format!(
-        "  {stamp} {:width$}  {:6} {}{part} {place}{}  {code}",
-        who(event),
+        "  {stamp} {:width$}  {:6} {}{subresource} {prefix}{}  {code}",
+        format_user(event),
         event.verb,
         event.kind.plural(),
         event.key.name
     );
-    let refused = event.refused.as_ref().map_or("", |(_, message)| message.as_str());
-    let why = if refused.is_empty() { event.allowed_by.as_str() } else { refused };
-    screen.wrapped(&format!("{head}  "), why, Paint::Plain, 12);
+    let denial = event.refused.as_ref().map_or("", |(_, message)| message.as_str());
+    let reason = if denial.is_empty() { event.allowed_by.as_str() } else { denial };
+    screen.write_wrapped(&format!("{head}  "), reason, Paint::Plain, 12);
 }
 
 #[cfg(test)]
@@ -117,13 +128,15 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_question_names_what_matters() {
-        let read =
-            |text| Audit::read(text).map(|own| (own.verb, own.kind, own.name, own.namespace));
+    fn audit_query_parses_optional_filters() {
+        let read = |text| {
+            AuditLogQuery::parse(text)
+                .map(|query| (query.verb, query.kind, query.name, query.namespace))
+        };
         assert_eq!(read("audit"), Some((None, None, String::new(), None)));
         let (verb, namespace) = (Some("delete".to_owned()), Some("shop".to_owned()));
-        let wanted = Some((verb, Some(Kind::Deployment), "web".to_owned(), namespace));
-        assert_eq!(read("audit delete deploy/web -n shop"), wanted);
+        let expected = Some((verb, Some(Kind::Deployment), "web".to_owned(), namespace));
+        assert_eq!(read("audit delete deploy/web -n shop"), expected);
         assert_eq!(read("audit delete nonsense"), None);
         assert_eq!(read("pod/audit"), None);
     }

@@ -10,59 +10,66 @@ use crate::texts::Key as _;
 use crate::texts::cli::Keys;
 use crate::wire::etcd::{KeyValue, NO_LEASE, stored_bytes};
 
-use crate::cli::exit_codes::Exit;
+use crate::cli::exit_codes::CliExit;
 use crate::cli::number_format;
-use crate::cli::output::console::{Paint, Screen};
+use crate::cli::output::console::{CliScreen, Paint};
 
-/// A folder with more keys than this is one line, unless it is the one that was asked for.
-const SHOWN: usize = 12;
+/// A directory with more keys than this is collapsed to one line, unless it is the requested one.
+const MAX_EXPANDED_KEYS: usize = 12;
 
-/// Shows what stands under a key or below a prefix.
-pub(in crate::cli) fn show(run: &Run, prefix: &str, as_json: bool, screen: &mut Screen) -> Exit {
+/// Prints the value of a key, or the keys under a prefix.
+pub(in crate::cli) fn show(
+    run: &Run,
+    prefix: &str,
+    as_json: bool,
+    screen: &mut CliScreen,
+) -> CliExit {
     let folder = prefix.trim_end_matches('/');
     let pairs = etcd_key_tree::inside(run.sim().world().stored_pairs(folder), folder);
     if as_json {
         screen.line(&to_json(&pairs, run).to_string());
-        return Exit::Fine;
+        return CliExit::Success;
     }
     let lang = screen.lang;
     let at = ("at", number_format::moment(lang, run.now()));
     if pairs.is_empty() {
         let text = Keys::Nothing.fill(lang, &[at, ("key", prefix.to_owned())]);
         screen.line(&text);
-        return Exit::Fine;
+        return CliExit::Success;
     }
     let count = ("count", number_format::count(lang, pairs.len() as u64));
     let title = Keys::Title.fill(lang, &[at, count, ("key", prefix.to_owned())]);
-    screen.line(&screen.painted(&title, Paint::Bold));
-    if let [only] = pairs.as_slice() {
-        value(only, screen);
+    screen.line(&screen.styled(&title, Paint::Bold));
+    if let [pair] = pairs.as_slice() {
+        print_value(pair, screen);
     } else {
-        etcd_key_tree::tree(&pairs, folder, SHOWN).iter().for_each(|one| line(one, screen));
+        etcd_key_tree::tree(&pairs, folder, MAX_EXPANDED_KEYS)
+            .iter()
+            .for_each(|line| print_tree_line(line, screen));
     }
-    Exit::Fine
+    CliExit::Success
 }
 
-/// A folder, or a key with its revision.
-fn line(line: &etcd_key_tree::Line<'_>, screen: &mut Screen) {
+/// Prints a directory, or a key with its revision.
+fn print_tree_line(line: &etcd_key_tree::Line<'_>, screen: &mut CliScreen) {
     let lang = screen.lang;
     let (indent, name) = ("  ".repeat(line.depth + 1), line.name);
-    let more = match line.what {
+    let detail = match line.what {
         Leaf::Folder { is_open: true, .. } => return screen.line(&format!("{indent}{name}/")),
         Leaf::Folder { pairs, .. } => {
             Keys::Count.fill(lang, &[("count", number_format::count(lang, pairs.len() as u64))])
         }
-        Leaf::Key(pair) => Keys::Revision.fill(lang, &numbers(pair)),
+        Leaf::Key(pair) => Keys::Revision.fill(lang, &revision_args(pair)),
     };
     let slash = if matches!(line.what, Leaf::Folder { .. }) { "/" } else { "" };
-    screen.line(&format!("{indent}{name}{slash}  {}", screen.painted(&more, Paint::Dim)));
+    screen.line(&format!("{indent}{name}{slash}  {}", screen.styled(&detail, Paint::Dim)));
 }
 
-/// One pair with its numbers and its bytes.
-fn value(pair: &KeyValue, screen: &mut Screen) {
+/// Prints a key with its revisions and stored bytes.
+fn print_value(pair: &KeyValue, screen: &mut CliScreen) {
     let lang = screen.lang;
     screen.line(&format!("  {}", pair.key));
-    let mut args = numbers(pair);
+    let mut args = revision_args(pair);
     args.push(("create", pair.create_revision.to_string()));
     screen.line(&format!("  {}", Keys::Numbers.fill(lang, &args)));
     if pair.lease != NO_LEASE {
@@ -70,11 +77,11 @@ fn value(pair: &KeyValue, screen: &mut Screen) {
         screen.line(&format!("  {}", Keys::Lease.fill(lang, &lease)));
     }
     screen.line("");
-    screen.line(&screen.painted(Keys::Bytes.text(lang), Paint::Bold));
-    screen.wrapped("  ", &stored_bytes(pair), Paint::Plain, 2);
+    screen.line(&screen.styled(Keys::Bytes.text(lang), Paint::Bold));
+    screen.write_wrapped("  ", &stored_bytes(pair), Paint::Plain, 2);
 }
 
-fn numbers(pair: &KeyValue) -> Vec<(&'static str, String)> {
+fn revision_args(pair: &KeyValue) -> Vec<(&'static str, String)> {
     vec![("revision", pair.mod_revision.to_string()), ("version", pair.version.to_string())]
 }
 

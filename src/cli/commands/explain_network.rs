@@ -11,23 +11,22 @@ use crate::texts::network::WayWords as W;
 use crate::texts::{Key as _, Lang};
 use crate::wire::dns;
 
-use crate::cli::exit_codes::Exit;
-use crate::cli::output::console::{Paint, Screen};
+use crate::cli::exit_codes::CliExit;
+use crate::cli::output::console::{CliScreen, Paint};
 
-/// A question about the network.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(in crate::cli) enum Network {
-    /// Which way the requests of this client take.
+pub(in crate::cli) enum NetworkQuery {
+    /// The network path of this client's requests.
     Request(String),
-    /// Which records this Service has.
+    /// The DNS records of this Service.
     Dns(ObjectKey),
 }
 
-impl Network {
-    /// Reads `request CLIENT`, `dns NAME`, `dns NAMESPACE/NAME` or `dns NAME.NAMESPACE…`; none for any
-    /// other question.
-    pub(in crate::cli) fn read(text: &str) -> Option<Network> {
-        let (word, rest) = text.trim().split_once(' ')?;
+impl NetworkQuery {
+    /// Parses `request CLIENT`, `dns NAME`, `dns NAMESPACE/NAME` or `dns NAME.NAMESPACE…`. Returns `None` for
+    /// any other query.
+    pub(in crate::cli) fn parse(text: &str) -> Option<NetworkQuery> {
+        let (keyword, rest) = text.trim().split_once(' ')?;
         let rest = rest.trim();
         let service = || match rest.split_once('/') {
             Some((namespace, name)) => ObjectKey::new(namespace, name),
@@ -37,61 +36,76 @@ impl Network {
                 ObjectKey::new(parts.next().unwrap_or("default"), name)
             }
         };
-        match word {
-            "request" => Some(Network::Request(rest.to_owned())),
-            "dns" => Some(Network::Dns(service())),
+        match keyword {
+            "request" => Some(NetworkQuery::Request(rest.to_owned())),
+            "dns" => Some(NetworkQuery::Dns(service())),
             _ => None,
         }
     }
 
-    /// Answers it for this moment.
-    pub(in crate::cli) fn answer(&self, run: &Run, as_json: bool, screen: &mut Screen) -> Exit {
-        let Some(seen) = run.seen() else { return Exit::Fine };
+    /// Prints the result at the run's current time.
+    pub(in crate::cli) fn print(
+        &self,
+        run: &Run,
+        as_json: bool,
+        screen: &mut CliScreen,
+    ) -> CliExit {
+        let Some(observation) = run.seen() else { return CliExit::Success };
         let lang = if as_json { Lang::En } else { screen.lang };
         let sections = match self {
-            Network::Dns(service) => vec![records(run, (seen, service), lang)],
-            Network::Request(client) => match seen.ways.of(client) {
-                Some(own) => request_network_path::sections(own, seen, (lang, as_json)),
-                None => return unknown(client, seen, screen),
+            NetworkQuery::Dns(service) => vec![dns_section(run, (observation, service), lang)],
+            NetworkQuery::Request(client) => match observation.ways.of(client) {
+                Some(paths) => request_network_path::sections(paths, observation, (lang, as_json)),
+                None => return report_unknown_client(client, observation, screen),
             },
         };
         if as_json {
-            let all = sections.iter().map(|(title, lines)| json!({"title": title, "lines": lines}));
-            let (all, at) = (all.collect::<Vec<_>>(), run.now().as_nanos());
-            screen
-                .line(&json!({"schema": "prova.network/1", "at_ns": at, "told": all}).to_string());
-            return Exit::Fine;
+            let entries =
+                sections.iter().map(|(title, lines)| json!({"title": title, "lines": lines}));
+            let (entries, at) = (entries.collect::<Vec<_>>(), run.now().as_nanos());
+            screen.line(
+                &json!({"schema": "prova.network/1", "at_ns": at, "told": entries}).to_string(),
+            );
+            return CliExit::Success;
         }
         for (title, lines) in &sections {
-            screen.line(&screen.painted(title, Paint::Bold));
+            screen.line(&screen.styled(title, Paint::Bold));
             let width = lines.iter().map(|(label, _)| label.chars().count()).max().unwrap_or(0);
             for (label, text) in lines {
-                screen.wrapped(&format!("  {label:width$}  "), text, Paint::Plain, width + 4);
+                screen.write_wrapped(&format!("  {label:width$}  "), text, Paint::Plain, width + 4);
             }
         }
-        Exit::Fine
+        CliExit::Success
     }
 }
 
-fn records(run: &Run, (seen, service): (&Observation, &ObjectKey), lang: Lang) -> Section {
+fn dns_section(
+    run: &Run,
+    (observation, service): (&Observation, &ObjectKey),
+    lang: Lang,
+) -> Section {
     let (name, ttl) = (dns::name_of(service), run.sim().world().dns_ttl());
-    let records = seen.model.records(service);
+    let records = observation.model.records(service);
     let title = if records.is_empty() { W::NoRecords } else { W::Records };
     let lines = records
         .iter()
-        .map(|own| (own.name.clone(), request_network_path::record(own, ttl)))
+        .map(|record| (record.name.clone(), request_network_path::record(record, ttl)))
         .collect();
     (title.fill(lang, &[("name", name.as_str()), ("service", service.name.as_str())]), lines)
 }
 
-fn unknown(client: &str, seen: &Observation, screen: &mut Screen) -> Exit {
+fn report_unknown_client(
+    client: &str,
+    observation: &Observation,
+    screen: &mut CliScreen,
+) -> CliExit {
     let mut text = W::NoRequests.fill(screen.lang, &[("client", client)]);
-    let names: Vec<&str> = seen.metrics.clients.keys().map(|name| name.as_str()).collect();
+    let names: Vec<&str> = observation.metrics.clients.keys().map(|name| name.as_str()).collect();
     if !names.is_empty() {
         text = format!("{text} {}", W::Clients.fill(screen.lang, &[("names", names.join(", "))]));
     }
-    screen.complain(&text);
-    Exit::Usage
+    screen.error(&text);
+    CliExit::Usage
 }
 
 #[cfg(test)]
@@ -99,11 +113,17 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_service_is_named_as_kubectl_or_as_dns_names_it() {
+    fn service_name_parses_in_kubectl_and_dns_form() {
         for text in ["dns shop/db", "dns db.shop", "dns db.shop.svc.cluster.local"] {
-            assert_eq!(Network::read(text), Some(Network::Dns(ObjectKey::new("shop", "db"))));
+            assert_eq!(
+                NetworkQuery::parse(text),
+                Some(NetworkQuery::Dns(ObjectKey::new("shop", "db")))
+            );
         }
-        assert_eq!(Network::read("request a b"), Some(Network::Request("a b".to_owned())));
-        assert_eq!(Network::read("pod/dns"), None);
+        assert_eq!(
+            NetworkQuery::parse("request a b"),
+            Some(NetworkQuery::Request("a b".to_owned()))
+        );
+        assert_eq!(NetworkQuery::parse("pod/dns"), None);
     }
 }

@@ -9,35 +9,35 @@ use crate::scenario::expect::predicate::Access;
 use crate::texts::Key as _;
 use crate::texts::verdict::Explains;
 
-use crate::cli::exit_codes::Exit;
+use crate::cli::exit_codes::CliExit;
 use crate::cli::number_format;
-use crate::cli::output::console::{Paint, Screen};
+use crate::cli::output::console::{CliScreen, Paint};
 
-/// How the questions begin.
+/// The keywords that start a permission query.
 const WHO_CAN: &str = "who-can";
 const CAN_I: &str = "can-i";
 
-/// Who may do this?
+/// A `who-can` or `can-i` query.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(in crate::cli) struct WhoCan {
+pub(in crate::cli) struct PermissionQuery {
     verb: String,
     resource: String,
     /// Empty for the whole cluster.
     namespace: String,
-    /// Of whom alone it is asked, with his groups.
+    /// For `can-i`, the user and their groups.
     user: Option<(String, Vec<String>)>,
 }
 
-impl WhoCan {
-    /// Reads `who-can VERB RESOURCE [-n NAMESPACE | -A]`, or `can-i` with the same and `--as USER
-    /// [--as-group GROUP]…`; none for any other question.
-    pub(in crate::cli) fn read(text: &str) -> Option<WhoCan> {
+impl PermissionQuery {
+    /// Parses `who-can VERB RESOURCE [-n NAMESPACE | -A]`, or `can-i` with the same arguments plus `--as USER
+    /// [--as-group GROUP]…`. Returns `None` for any other query.
+    pub(in crate::cli) fn parse(text: &str) -> Option<PermissionQuery> {
         let mut words = text.split([' ', '=']).filter(|word| !word.is_empty());
-        let asked = words.next().filter(|word| [WHO_CAN, CAN_I].contains(word))?;
+        let keyword = words.next().filter(|word| [WHO_CAN, CAN_I].contains(word))?;
         let (verb, resource) = (words.next()?, words.next()?);
         let (mut namespace, mut user, mut groups) = ("default", None, Vec::new());
         while let Some(flag) = words.next() {
-            match (asked, flag) {
+            match (keyword, flag) {
                 (_, "-n" | "--namespace") => namespace = words.next()?,
                 (_, "-A" | "--all-namespaces") => namespace = "",
                 (CAN_I, "--as") => user = Some(words.next()?.to_owned()),
@@ -45,34 +45,42 @@ impl WhoCan {
                 _ => return None,
             }
         }
-        let user = if asked == CAN_I { Some((user?, groups)) } else { None };
+        let user = if keyword == CAN_I { Some((user?, groups)) } else { None };
         let [verb, resource, namespace] = [verb, resource, namespace].map(str::to_owned);
-        Some(WhoCan { verb, resource, namespace, user })
+        Some(PermissionQuery { verb, resource, namespace, user })
     }
 
-    /// Answers it from the roles and bindings of this moment.
-    pub(in crate::cli) fn answer(&self, run: &Run, as_json: bool, screen: &mut Screen) -> Exit {
-        let Some(seen) = run.seen() else { return Exit::Fine };
+    /// Prints the result, based on the current roles and bindings.
+    pub(in crate::cli) fn print(
+        &self,
+        run: &Run,
+        as_json: bool,
+        screen: &mut CliScreen,
+    ) -> CliExit {
+        let Some(observation) = run.seen() else { return CliExit::Success };
         if let Some((user, groups)) = self.user.clone() {
-            let WhoCan { verb, resource, namespace, .. } = self.clone();
-            let asked = Access { user, verb, resource, namespace, groups, name: String::new() };
-            let (allowed, said) = can(&asked, &seen.model);
-            let json = json!({"schema": "prova.can-i/1", "allowed": allowed, "said": said});
-            screen.line(&if as_json { json.to_string() } else { said });
-            return Exit::Fine;
+            let PermissionQuery { verb, resource, namespace, .. } = self.clone();
+            let access = Access { user, verb, resource, namespace, groups, name: String::new() };
+            let (allowed, message) = can(&access, &observation.model);
+            let json = json!({"schema": "prova.can-i/1", "allowed": allowed, "said": message});
+            screen.line(&if as_json { json.to_string() } else { message });
+            return CliExit::Success;
         }
-        let policy = policy_of(&seen.model);
+        let policy = policy_of(&observation.model);
         let target = rule_target(&self.resource);
-        let mut found = policy.who_can(&self.namespace, (&self.verb, target));
-        // Whom every cluster lets do it stands last: people look for theirs.
-        found.sort_by_key(|(_, by)| by.is_usual());
+        let mut grants = policy.who_can(&self.namespace, (&self.verb, target));
+        // List the default bindings last, since users look for their own.
+        grants.sort_by_key(|(_, binding)| binding.is_usual());
         if as_json {
-            let found = found.iter().map(|(who, by)| json!({"who": who, "by": by.to_string()}));
-            let found: Vec<_> = found.collect();
+            let grants = grants
+                .iter()
+                .map(|(subject, binding)| json!({"who": subject, "by": binding.to_string()}));
+            let grants: Vec<_> = grants.collect();
             let at = run.now().since(SimTime::ZERO).as_nanos();
-            screen
-                .line(&json!({"schema": "prova.who-can/1", "at_ns": at, "who": found}).to_string());
-            return Exit::Fine;
+            screen.line(
+                &json!({"schema": "prova.who-can/1", "at_ns": at, "who": grants}).to_string(),
+            );
+            return CliExit::Success;
         }
         let args = [
             ("verb", self.verb.clone()),
@@ -84,15 +92,15 @@ impl WhoCan {
             ("at", number_format::moment(screen.lang, run.now())),
         ];
         let title = Explains::WhoCan.fill(screen.lang, &args);
-        screen.line(&screen.painted(&title, Paint::Bold));
-        let width = found.iter().map(|(who, _)| who.chars().count()).max().unwrap_or(0);
-        for (who, by) in &found {
-            screen.line(&format!("  {who:width$}  {by}"));
+        screen.line(&screen.styled(&title, Paint::Bold));
+        let width = grants.iter().map(|(subject, _)| subject.chars().count()).max().unwrap_or(0);
+        for (subject, binding) in &grants {
+            screen.line(&format!("  {subject:width$}  {binding}"));
         }
-        if found.is_empty() {
+        if grants.is_empty() {
             screen.line(&format!("  {}", Explains::Nobody.text(screen.lang)));
         }
-        Exit::Fine
+        CliExit::Success
     }
 }
 
@@ -101,14 +109,14 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_question_is_read_as_kubectl_would() {
-        let read = |text| WhoCan::read(text).map(|asked| asked.namespace);
-        assert_eq!(read("who-can delete pods"), Some("default".to_owned()));
-        assert_eq!(read("who-can delete pods -n shop"), Some("shop".to_owned()));
-        assert_eq!(read("who-can delete nodes -A"), Some(String::new()));
-        assert_eq!(read("can-i get pods --as=ayse -n shop"), Some("shop".to_owned()));
-        assert_eq!(read("can-i get pods"), None, "nobody is named");
-        assert_eq!(read("pod/who-can"), None);
-        assert_eq!(read("who-can delete"), None);
+    fn permission_query_parses_kubectl_flags() {
+        let parse = |text| PermissionQuery::parse(text).map(|query| query.namespace);
+        assert_eq!(parse("who-can delete pods"), Some("default".to_owned()));
+        assert_eq!(parse("who-can delete pods -n shop"), Some("shop".to_owned()));
+        assert_eq!(parse("who-can delete nodes -A"), Some(String::new()));
+        assert_eq!(parse("can-i get pods --as=ayse -n shop"), Some("shop".to_owned()));
+        assert_eq!(parse("can-i get pods"), None, "nobody is named");
+        assert_eq!(parse("pod/who-can"), None);
+        assert_eq!(parse("who-can delete"), None);
     }
 }

@@ -13,31 +13,31 @@ use crate::scenario::limits::{FRAME_COLUMNS, FRAME_ROWS};
 use crate::texts::cli::{Help, Talk};
 use crate::texts::{Key as _, Lang};
 
-use super::Verb;
+use super::SubcommandSpec;
 use super::dashboard;
-use crate::cli::clap_command_tree::{choices, option, positional, sub};
-use crate::cli::exercises::learner_workspace::keys;
-use crate::cli::exit_codes::Exit;
-use crate::cli::output::console::{Colour, Screen};
-use crate::cli::output::progress::Progress;
+use crate::cli::clap_command_tree::{choices, option, positional, subcommand};
+use crate::cli::exercises::learner_workspace::load_keymap;
+use crate::cli::exit_codes::CliExit;
+use crate::cli::output::console::{CliScreen, Colour};
+use crate::cli::output::progress::ProgressIndicator;
 use crate::cli::shared_options;
-use crate::cli::tui::colour_depth::{Depth, depth};
-use crate::cli::tui::event_loop::{DashboardArgs, begin};
+use crate::cli::tui::colour_depth::{ColourDepth, colour_depth};
+use crate::cli::tui::event_loop::{DashboardArgs, create_app};
 
-pub(super) const VERB: Verb = Verb { name: "frame", alias: "kare", define, run };
+pub(super) const VERB: SubcommandSpec =
+    SubcommandSpec { name: "frame", alias: "kare", define, run };
 
-/// The arguments of `frame`.
 struct FrameArgs {
-    /// What is opened, and how it looks.
-    open: DashboardArgs,
-    /// The keys to press, as written.
+    /// The scenario to open and the display options.
+    dashboard: DashboardArgs,
+    /// The keys to press, unparsed.
     keys: String,
-    form: Picture,
+    format: FrameFormat,
 }
 
 /// The output format.
 #[derive(Clone, Copy, PartialEq, Eq)]
-enum Picture {
+enum FrameFormat {
     Text,
     /// Text with colours.
     Ansi,
@@ -47,10 +47,10 @@ enum Picture {
 }
 
 fn define(lang: Lang, names: (&'static str, &'static str)) -> clap::Command {
-    let form = option(lang, ("form", "bicim"), "text|ansi|svg|plain", Help::FrameForm)
+    let format = option(lang, ("form", "bicim"), "text|ansi|svg|plain", Help::FrameForm)
         .value_parser(choices(lang, &["text", "ansi", "svg", "plain"], &["metin", "duz"]))
         .hide_possible_values(true);
-    sub(lang, names, Help::Frame, "[DOSYA…]")
+    subcommand(lang, names, Help::Frame, "[DOSYA…]")
         .arg(positional(lang, "files", "DOSYA", Help::Files).num_args(1..))
         .arg(shared_options::kustomize_arg(lang))
         .args(shared_options::override_args(lang))
@@ -58,64 +58,63 @@ fn define(lang: Lang, names: (&'static str, &'static str)) -> clap::Command {
         .arg(option(lang, ("size", "boyut"), "80x24", Help::FrameSize))
         .arg(option(lang, ("view", "gorunum"), "5", Help::FrameView))
         .arg(option(lang, ("keys", "tuslar"), "\"5 f\"", Help::FrameKeys).allow_hyphen_values(true))
-        .arg(form)
+        .arg(format)
 }
 
 /// Errors: the message for an invalid size or view.
 fn parse(matches: &ArgMatches, lang: Lang) -> Result<FrameArgs, String> {
-    let mut open = dashboard::parse(matches);
-    // A chapter without a scenario is its guided path.
-    if open.lesson.is_none() {
-        open.files = shared_options::files_or_default(matches);
+    let mut dashboard = dashboard::parse(matches);
+    // A lesson without a scenario opens its guided path.
+    if dashboard.lesson.is_none() {
+        dashboard.files = shared_options::files_or_default(matches);
     }
-    if let Some(word) = shared_options::text(matches, "size") {
-        open.size =
-            Some(size_of(&word).ok_or_else(|| Talk::BadSize.fill(lang, &[("word", &word)]))?);
+    if let Some(text) = shared_options::text(matches, "size") {
+        dashboard.size =
+            Some(parse_size(&text).ok_or_else(|| Talk::BadSize.fill(lang, &[("word", &text)]))?);
     }
-    let form = match shared_options::text(matches, "form").as_deref() {
-        Some("ansi") => Picture::Ansi,
-        Some("svg") => Picture::Svg,
-        Some("plain" | "duz") => Picture::Plain,
-        _ => Picture::Text,
+    let format = match shared_options::text(matches, "form").as_deref() {
+        Some("ansi") => FrameFormat::Ansi,
+        Some("svg") => FrameFormat::Svg,
+        Some("plain" | "duz") => FrameFormat::Plain,
+        _ => FrameFormat::Text,
     };
     let mut keys = shared_options::text(matches, "keys").unwrap_or_default();
     if let Some(view) = shared_options::text(matches, "view") {
-        let place = view_named(&view).ok_or_else(|| {
-            let names: Vec<&str> = VIEWS.iter().map(|one| one.id).collect();
+        let index = view_named(&view).ok_or_else(|| {
+            let names: Vec<&str> = VIEWS.iter().map(|view| view.id).collect();
             let args = [("option", "--view"), ("word", view.as_str())];
-            let more = Talk::DidYouMean.fill(lang, &[("names", names.join(", "))]);
-            format!("{}\n  {more}", Talk::BadValue.fill(lang, &args))
+            let hint = Talk::DidYouMean.fill(lang, &[("names", names.join(", "))]);
+            format!("{}\n  {hint}", Talk::BadValue.fill(lang, &args))
         })?;
-        keys = format!("{} {keys}", VIEWS[place].keys());
+        keys = format!("{} {keys}", VIEWS[index].keys());
     }
-    Ok(FrameArgs { open, keys, form })
+    Ok(FrameArgs { dashboard, keys, format })
 }
 
-/// `80x24`.
-fn size_of(word: &str) -> Option<(u16, u16)> {
-    let (columns, rows) = word.split_once(['x', '×'])?;
+/// Parses a size such as `80x24`.
+fn parse_size(text: &str) -> Option<(u16, u16)> {
+    let (columns, rows) = text.split_once(['x', '×'])?;
     let (columns, rows) = (columns.parse().ok()?, rows.parse().ok()?);
     ((20..=FRAME_COLUMNS).contains(&columns) && (5..=FRAME_ROWS).contains(&rows))
         .then_some((columns, rows))
 }
 
-fn run(matches: &ArgMatches, screen: &mut Screen) -> Exit {
+fn run(matches: &ArgMatches, screen: &mut CliScreen) -> CliExit {
     match parse(matches, screen.lang) {
-        Ok(args) => frame(&args, screen),
+        Ok(args) => print_frame(&args, screen),
         Err(message) => {
-            screen.complain(&format!("{}: {message}", Talk::Error.text(screen.lang)));
-            Exit::Usage
+            screen.error(&format!("{}: {message}", Talk::Error.text(screen.lang)));
+            CliExit::Usage
         }
     }
 }
 
-/// Draws one frame.
-fn frame(wishes: &FrameArgs, screen: &mut Screen) -> Exit {
-    // A picture has its own colours, whatever the terminal knows.
-    if wishes.form == Picture::Svg && screen.look.colour == Colour::Auto {
-        screen.look.colour = Colour::Always;
+fn print_frame(args: &FrameArgs, screen: &mut CliScreen) -> CliExit {
+    // An SVG is always colored, whatever the terminal supports.
+    if args.format == FrameFormat::Svg && screen.options.colour == Colour::Auto {
+        screen.options.colour = Colour::Always;
     }
-    let mut app = match begin(&wishes.open, screen) {
+    let mut app = match create_app(&args.dashboard, screen) {
         Ok(app) => app,
         Err(exit) => return exit,
     };
@@ -124,31 +123,31 @@ fn frame(wishes: &FrameArgs, screen: &mut Screen) -> Exit {
             app.tick(Span::ZERO);
         }
     };
-    // The same keys as on a terminal.
-    app.set_keys(keys(screen).0);
-    let progress = Progress::begin(Talk::Playing, screen);
+    // Use the same key bindings as on a terminal.
+    app.set_keys(load_keymap(screen).0);
+    let progress = ProgressIndicator::start(Talk::Playing, screen);
     settle(&mut app);
     app.hush();
-    for press in line_of_keys(&wishes.keys) {
+    for press in line_of_keys(&args.keys) {
         app.press(press);
         settle(&mut app);
     }
     drop(progress);
-    let seen = app.screen();
+    let content = app.screen();
     let theme = app.look().theme;
-    match wishes.form {
-        Picture::Text => screen.write(&text(&cells(&seen, theme))),
-        Picture::Ansi => {
-            let mut drawn = cells(&seen, theme);
-            if depth(screen) != Depth::True
-                && let Some(inks) = &theme.inks
+    match args.format {
+        FrameFormat::Text => screen.write(&text(&cells(&content, theme))),
+        FrameFormat::Ansi => {
+            let mut buffer = cells(&content, theme);
+            if colour_depth(screen) != ColourDepth::TrueColour
+                && let Some(palette) = &theme.inks
             {
-                inks.lower(&mut drawn);
+                palette.lower(&mut buffer);
             }
-            screen.write_sequences(&ansi(&drawn));
+            screen.write_raw(&ansi(&buffer));
         }
-        Picture::Svg => screen.write(&svg(&seen, theme)),
-        Picture::Plain => numbered(&seen).iter().for_each(|sentence| screen.line(sentence)),
+        FrameFormat::Svg => screen.write(&svg(&content, theme)),
+        FrameFormat::Plain => numbered(&content).iter().for_each(|sentence| screen.line(sentence)),
     }
-    Exit::Fine
+    CliExit::Success
 }

@@ -14,28 +14,29 @@ use crate::texts::cli::{Help, Talk};
 use crate::texts::grade_command::Grading;
 use crate::texts::{Key as _, Lang};
 
-use super::Verb;
-use crate::cli::clap_command_tree::{flag, option, positional, sub};
+use super::SubcommandSpec;
+use crate::cli::clap_command_tree::{flag, option, positional, subcommand};
 use crate::cli::exercises::{grade_workspace, learn_subcommands};
-use crate::cli::exit_codes::Exit;
-use crate::cli::output::console::Screen;
+use crate::cli::exit_codes::CliExit;
+use crate::cli::output::console::CliScreen;
 use crate::cli::output::io_error_messages;
 use crate::cli::shared_options;
-use students::{Grader, Student};
+use students::{Student, SubprocessGrader};
 
-use crate::cli::environment::variable;
+use crate::cli::environment::env_var;
 
-pub(super) const VERB: Verb = Verb { name: "grade", alias: "notlandir", define, run };
+pub(super) const VERB: SubcommandSpec =
+    SubcommandSpec { name: "grade", alias: "notlandir", define, run };
 
 /// A student with one grade for each exercise, as `learn --once --json` writes it.
-struct Row {
+struct StudentGrades {
     student: Student,
     grades: Vec<Value>,
 }
 
 fn define(lang: Lang, names: (&'static str, &'static str)) -> clap::Command {
     let exercises = positional(lang, "exercises", "ALIŞTIRMA", Grading::Exercises);
-    sub(lang, names, Grading::About, "KLASÖR [ALIŞTIRMA]...")
+    subcommand(lang, names, Grading::About, "KLASÖR [ALIŞTIRMA]...")
         .arg(positional(lang, "folder", "KLASÖR", Grading::Folder).required(true))
         .arg(exercises.action(ArgAction::Append))
         .arg(option(lang, ("class", "sinif"), "AD", Help::LearnClass))
@@ -44,37 +45,42 @@ fn define(lang: Lang, names: (&'static str, &'static str)) -> clap::Command {
         .arg(flag(lang, "json", None, Help::Json))
 }
 
-fn run(matches: &ArgMatches, screen: &mut Screen) -> Exit {
+fn run(matches: &ArgMatches, screen: &mut CliScreen) -> CliExit {
     grade(matches, screen).unwrap_or_else(|exit| exit)
 }
 
-/// The exit code says whether the table could be made, not how the students did.
-fn grade(matches: &ArgMatches, screen: &mut Screen) -> Result<Exit, Exit> {
+/// The exit code reflects whether the table was produced, not the students' results.
+fn grade(matches: &ArgMatches, screen: &mut CliScreen) -> Result<CliExit, CliExit> {
     let lang = screen.lang;
     let folder = shared_options::text(matches, "folder").unwrap_or_default();
-    let students = students::find(Path::new(&folder)).map_err(|why| {
-        refuse(&format!("{folder}: {}", io_error_messages::reason(&why, lang)), Exit::Files, screen)
+    let students = students::find(Path::new(&folder)).map_err(|error| {
+        report_error(
+            &format!("{folder}: {}", io_error_messages::describe_io_error(&error, lang)),
+            CliExit::Io,
+            screen,
+        )
     })?;
     if students.iter().all(|student| student.workspace.is_none()) {
         let text = Grading::NoStudents.fill(lang, &[("folder", &folder)]);
-        return Err(refuse(&text, Exit::Files, screen));
+        return Err(report_error(&text, CliExit::Io, screen));
     }
-    let ids = chosen(&shared_options::texts(matches, "exercises"), &students, screen)?;
-    let exercises = ids.iter().map(|id| learn_subcommands::open(id, screen));
-    let exercises = exercises.collect::<Result<Vec<_>, Exit>>()?;
-    let class = shared_options::text(matches, "class").or_else(|| variable(grade_workspace::CLASS));
+    let ids = select_exercises(&shared_options::texts(matches, "exercises"), &students, screen)?;
+    let exercises = ids.iter().map(|id| learn_subcommands::load_exercise(id, screen));
+    let exercises = exercises.collect::<Result<Vec<_>, CliExit>>()?;
+    let class =
+        shared_options::text(matches, "class").or_else(|| env_var(grade_workspace::CLASS_ENV_VAR));
     let runs_programs = matches.get_flag("run-programs");
-    let grader = Grader { class, course: screen.course.clone(), runs_programs, lang };
-    let progress = match screen.look.quiet || screen.look.plain {
+    let grader = SubprocessGrader { class, course: screen.course.clone(), runs_programs, lang };
+    let progress = match screen.options.quiet || screen.options.plain {
         true => ProgressBar::hidden(),
         false => ProgressBar::new((students.len() * ids.len()) as u64),
     };
     let row = |student: Student| {
         let grades = exercises.iter().map(|exercise| grader.grade(&student, exercise));
         let grades = grades.inspect(|_| progress.inc(1)).collect();
-        Row { student, grades }
+        StudentGrades { student, grades }
     };
-    let rows: Vec<Row> = students.into_iter().map(row).collect();
+    let rows: Vec<StudentGrades> = students.into_iter().map(row).collect();
     progress.finish_and_clear();
     if matches.get_flag("json") {
         screen.line(&table::json(&ids, &rows, grader.class.is_some()).to_string());
@@ -83,28 +89,30 @@ fn grade(matches: &ArgMatches, screen: &mut Screen) -> Result<Exit, Exit> {
     } else {
         table::print(&ids, &rows, screen);
     }
-    Ok(Exit::Fine)
+    Ok(CliExit::Success)
 }
 
-/// The exercises that the prefixes name; without any, those that somebody has begun.
-fn chosen(
+/// The exercises that match the prefixes or, without prefixes, those that any student has started.
+fn select_exercises(
     prefixes: &[String],
     students: &[Student],
-    screen: &mut Screen,
-) -> Result<Vec<&'static str>, Exit> {
+    screen: &mut CliScreen,
+) -> Result<Vec<&'static str>, CliExit> {
     let mut ids = embedded_assets::exercise_ids();
-    if let Some(prefix) = prefixes.iter().find(|it| !ids.iter().any(|id| id.starts_with(*it))) {
+    if let Some(prefix) =
+        prefixes.iter().find(|prefix| !ids.iter().any(|id| id.starts_with(*prefix)))
+    {
         let text = Grading::NoExercise.fill(screen.lang, &[("prefix", prefix)]);
-        return Err(refuse(&text, Exit::Usage, screen));
+        return Err(report_error(&text, CliExit::Usage, screen));
     }
     ids.retain(|id| match prefixes {
-        [] => students.iter().any(|student| student.has_begun(id)),
+        [] => students.iter().any(|student| student.has_started(id)),
         _ => prefixes.iter().any(|prefix| id.starts_with(prefix)),
     });
     Ok(ids)
 }
 
-fn refuse(text: &str, exit: Exit, screen: &mut Screen) -> Exit {
-    screen.complain(&format!("{}: {text}", Talk::Error.text(screen.lang)));
+fn report_error(text: &str, exit: CliExit, screen: &mut CliScreen) -> CliExit {
+    screen.error(&format!("{}: {text}", Talk::Error.text(screen.lang)));
     exit
 }

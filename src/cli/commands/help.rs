@@ -5,16 +5,17 @@ use clap::ArgMatches;
 use crate::texts::Lang;
 use crate::texts::minor_commands::Commands;
 
-use super::{Verb, tree};
-use crate::cli::clap_command_tree::{positional, sub};
-use crate::cli::commands::usage_errors::complain;
-use crate::cli::exit_codes::Exit;
-use crate::cli::output::console::Screen;
+use super::{SubcommandSpec, command_tree};
+use crate::cli::clap_command_tree::{positional, subcommand};
+use crate::cli::commands::usage_errors::report_clap_error;
+use crate::cli::exit_codes::CliExit;
+use crate::cli::output::console::CliScreen;
 
-pub(super) const VERB: Verb = Verb { name: "help", alias: "yardim", define, run };
+pub(super) const VERB: SubcommandSpec =
+    SubcommandSpec { name: "help", alias: "yardim", define, run };
 
 fn define(lang: Lang, names: (&'static str, &'static str)) -> clap::Command {
-    sub(lang, names, Commands::Help, "[KOMUT]").arg(positional(
+    subcommand(lang, names, Commands::Help, "[KOMUT]").arg(positional(
         lang,
         "topic",
         "KOMUT",
@@ -22,11 +23,11 @@ fn define(lang: Lang, names: (&'static str, &'static str)) -> clap::Command {
     ))
 }
 
-fn run(matches: &ArgMatches, screen: &mut Screen) -> Exit {
-    let mut words = vec!["prova".to_owned()];
-    words.extend(matches.get_one::<String>("topic").cloned());
-    words.push("--help".to_owned());
+fn run(matches: &ArgMatches, screen: &mut CliScreen) -> CliExit {
+    let mut args = vec!["prova".to_owned()];
+    args.extend(matches.get_one::<String>("topic").cloned());
+    args.push("--help".to_owned());
     // clap returns a help page as an error, as it does an unknown command.
-    let page = tree(screen.lang).try_get_matches_from(&words).err();
-    page.map_or(Exit::Usage, |page| complain(&page, &words, screen.lang))
+    let page = command_tree(screen.lang).try_get_matches_from(&args).err();
+    page.map_or(CliExit::Usage, |page| report_clap_error(&page, &args, screen.lang))
 }

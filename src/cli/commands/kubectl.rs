@@ -1,6 +1,6 @@
-//! `prova kubectl`: runs one command line of the built-in kubectl at a moment of a run.
+//! `prova kubectl`: runs one command of the built-in kubectl at a given time of a run.
 //!
-//! What kubectl itself would say is in English, as kubectl says it.
+//! kubectl's own output is always in English, like the real one's.
 
 use clap::{Arg, ArgMatches};
 
@@ -10,42 +10,42 @@ use crate::texts::cli::Help;
 use crate::texts::serve::Serve;
 use crate::texts::{Key as _, Lang};
 
-use super::Verb;
-use crate::cli::clap_command_tree::{option, positional, sub};
-use crate::cli::exit_codes::Exit;
-use crate::cli::output::console::{Screen, whisper};
+use super::SubcommandSpec;
+use crate::cli::clap_command_tree::{option, positional, subcommand};
+use crate::cli::exit_codes::CliExit;
+use crate::cli::output::console::{CliScreen, print_stderr};
 use crate::cli::serving::boot_served_cluster::{self, fail};
-use crate::cli::serving::kubectl_driver::{drive, manifests};
-use crate::cli::serving::real_time_pacing::later;
+use crate::cli::serving::kubectl_driver::{read_manifests, run_session};
+use crate::cli::serving::real_time_pacing::time_after;
 use crate::cli::shared_options;
 
-pub(super) const VERB: Verb = Verb { name: "kubectl", alias: "k", define, run };
+pub(super) const VERB: SubcommandSpec = SubcommandSpec { name: "kubectl", alias: "k", define, run };
 
-/// How much virtual time a command may wait, unless `--limit` says otherwise.
-const LIMIT: Span = Span::mins(15);
+/// The simulated time that a command may wait without `--limit`.
+const DEFAULT_TIMEOUT: Span = Span::mins(15);
 
 fn define(lang: Lang, names: (&'static str, &'static str)) -> clap::Command {
     let span =
-        |arg: Arg| arg.value_parser(|word: &str| word.parse::<Span>().map_err(|_| word.to_owned()));
-    let words = positional(lang, "words", "KOMUT", Serve::KubectlWords);
-    sub(lang, names, Serve::KubectlAbout, "[DOSYA…] [--at 2m] -- get pods")
+        |arg: Arg| arg.value_parser(|text: &str| text.parse::<Span>().map_err(|_| text.to_owned()));
+    let args = positional(lang, "words", "KOMUT", Serve::KubectlWords);
+    subcommand(lang, names, Serve::KubectlAbout, "[DOSYA…] [--at 2m] -- get pods")
         .arg(positional(lang, "files", "DOSYA", Serve::Files).num_args(1..))
-        .arg(words.num_args(1..).last(true))
+        .arg(args.num_args(1..).last(true))
         .arg(span(option(lang, ("at", "an"), "2m30s", Help::At)))
         .arg(span(option(lang, ("limit", "sinir"), "15m", Serve::KubectlLimit)))
         .args(boot_served_cluster::scenario_args(lang))
 }
 
-fn run(matches: &ArgMatches, screen: &mut Screen) -> Exit {
-    let words = shared_options::texts(matches, "words");
-    if words.is_empty() {
-        return fail(screen, Serve::KubectlUsage.text(screen.lang), Exit::Usage);
+fn run(matches: &ArgMatches, screen: &mut CliScreen) -> CliExit {
+    let args = shared_options::texts(matches, "words");
+    if args.is_empty() {
+        return fail(screen, Serve::KubectlUsage.text(screen.lang), CliExit::Usage);
     }
-    let mut session = match KubectlSession::new(&words) {
+    let mut session = match KubectlSession::new(&args) {
         Ok(session) => session,
-        Err(why) => {
-            whisper(&why);
-            return Exit::Failed;
+        Err(error) => {
+            print_stderr(&error);
+            return CliExit::Failed;
         }
     };
     let (prepared, mut timeline) = match boot_served_cluster::open(matches, screen) {
@@ -54,9 +54,13 @@ fn run(matches: &ArgMatches, screen: &mut Screen) -> Exit {
     };
     let span = |name: &str| matches.get_one::<Span>(name).copied();
     let at = span("at").unwrap_or(prepared.plan.until.since(SimTime::ZERO));
-    timeline.seek(later(&timeline, at));
-    let exit =
-        drive(&mut session, &mut timeline, (span("limit").unwrap_or(LIMIT), &manifests), screen);
+    timeline.seek(time_after(&timeline, at));
+    let exit = run_session(
+        &mut session,
+        &mut timeline,
+        (span("limit").unwrap_or(DEFAULT_TIMEOUT), &read_manifests),
+        screen,
+    );
     // The program ends now; freeing a large cluster piece by piece would take seconds.
     std::mem::forget(timeline);
     exit

@@ -13,66 +13,68 @@ use crate::texts::course::Course;
 use crate::texts::incidents::Incidents;
 use crate::texts::{Key as _, Lang};
 
-use super::Verb;
+use super::SubcommandSpec;
 use super::dashboard;
-use crate::cli::clap_command_tree::{flag, number, option, positional, sub};
-use crate::cli::environment::variable;
+use crate::cli::clap_command_tree::{flag, number, option, positional, subcommand};
+use crate::cli::environment::env_var;
 use crate::cli::exercises::learn_subcommands::{
-    Asked, hint, judged, list, open, reset, solution, task,
+    GradingOptions, grade_and_save, load_exercise, print_list, print_next_hint, print_solution,
+    print_task, reset,
 };
 use crate::cli::exercises::{
     grade_workspace, incident_shell, learner_program_runner, learner_workspace, line_mode,
     repair_progress,
 };
-use crate::cli::exit_codes::Exit;
+use crate::cli::exit_codes::CliExit;
 use crate::cli::number_format;
-use crate::cli::output::console::Screen;
+use crate::cli::output::console::CliScreen;
 use crate::cli::shared_options;
 use crate::cli::tui::event_loop;
 use crate::cli::tui::event_loop::DashboardArgs;
 
-pub(super) const VERB: Verb = Verb { name: "learn", alias: "ogren", define, run };
+pub(super) const VERB: SubcommandSpec =
+    SubcommandSpec { name: "learn", alias: "ogren", define, run };
 
 /// The arguments of `learn`.
 struct LearnArgs {
-    /// The exercise; none means the next one.
+    /// The exercise id. `None` means the next exercise.
     id: Option<String>,
-    /// Show all of them.
+    /// List all exercises.
     list: bool,
-    /// Hold the exercises against what an exercise must do.
+    /// Verify the exercises themselves.
     verify: bool,
-    /// Seeds of the verification.
+    /// The number of seeds for `verify`.
     seeds: Option<u64>,
-    /// One hint more.
+    /// Show the next hint.
     hint: bool,
     /// Show the solution.
     solution: bool,
-    /// Begin again.
+    /// Restart the exercise.
     reset: bool,
-    /// Leave it out.
+    /// Skip the exercise.
     skip: bool,
-    /// Judge once and end.
+    /// Check once and exit.
     once: bool,
-    /// A grade for programs instead of a verdict for the learner.
+    /// Print a machine-readable grade instead of a verdict.
     json: bool,
-    /// The word from which the hidden seeds of a grade come.
+    /// The class name from which the hidden grading seeds are derived.
     class: Option<String>,
-    /// Lines instead of a whole screen.
-    lines: bool,
-    /// Put the progress together again.
+    /// Use line mode instead of the full-screen interface.
+    line_mode: bool,
+    /// Rebuild the progress file.
     repair: bool,
     /// A kubectl command for the exercise's cluster.
-    words: Vec<String>,
+    kubectl_args: Vec<String>,
     /// Serve the incident's cluster.
     serve: bool,
-    /// How the screen shall look.
-    open: DashboardArgs,
+    /// The display options.
+    dashboard: DashboardArgs,
 }
 
 fn define(lang: Lang, names: (&'static str, &'static str)) -> clap::Command {
     let actions =
         ["list", "verify", "hint", "solution", "reset", "skip", "once", "repair", "serve", "words"];
-    sub(lang, names, Help::Learn, "[ALIŞTIRMA] [-- get pods]")
+    subcommand(lang, names, Help::Learn, "[ALIŞTIRMA] [-- get pods]")
         .arg(positional(lang, "id", "ALIŞTIRMA", Help::LearnId))
         .arg(positional(lang, "words", "KOMUT", Incidents::Words).num_args(1..).last(true))
         .arg(flag(lang, "serve", Some("sun"), Incidents::ServeHelp))
@@ -93,7 +95,7 @@ fn define(lang: Lang, names: (&'static str, &'static str)) -> clap::Command {
         .group(clap::ArgGroup::new("wish").args(actions))
 }
 
-fn run(matches: &ArgMatches, screen: &mut Screen) -> Exit {
+fn run(matches: &ArgMatches, screen: &mut CliScreen) -> CliExit {
     let args = LearnArgs {
         id: shared_options::text(matches, "id"),
         list: matches.get_flag("list"),
@@ -105,163 +107,184 @@ fn run(matches: &ArgMatches, screen: &mut Screen) -> Exit {
         skip: matches.get_flag("skip"),
         once: matches.get_flag("once"),
         json: matches.get_flag("json"),
-        class: shared_options::text(matches, "class").or_else(|| variable(grade_workspace::CLASS)),
-        lines: matches.get_flag("line"),
+        class: shared_options::text(matches, "class")
+            .or_else(|| env_var(grade_workspace::CLASS_ENV_VAR)),
+        line_mode: matches.get_flag("line"),
         repair: matches.get_flag("repair"),
-        words: shared_options::texts(matches, "words"),
+        kubectl_args: shared_options::texts(matches, "words"),
         serve: matches.get_flag("serve"),
-        open: dashboard::parse(matches),
+        dashboard: dashboard::parse(matches),
     };
     learn(&args, screen)
 }
 
-/// Seeds of `--verify`.
+/// The default number of seeds for `--verify`.
 const VERIFY_SEEDS: u64 = 100;
 
-/// Does what the command line wants.
-fn learn(wishes: &LearnArgs, screen: &mut Screen) -> Exit {
-    begin(wishes, screen).unwrap_or_else(|exit| exit)
+fn learn(args: &LearnArgs, screen: &mut CliScreen) -> CliExit {
+    dispatch(args, screen).unwrap_or_else(|exit| exit)
 }
 
-fn begin(wishes: &LearnArgs, screen: &mut Screen) -> Result<Exit, Exit> {
-    if wishes.verify {
-        return verify_all(wishes, screen);
+fn dispatch(args: &LearnArgs, screen: &mut CliScreen) -> Result<CliExit, CliExit> {
+    if args.verify {
+        return verify_all(args, screen);
     }
-    if wishes.json {
-        let ids = all_that_begin(wishes.id.as_deref(), screen)?;
-        return grade_workspace::grade(&ids, wishes.class.as_deref(), screen);
+    if args.json {
+        let ids = exercises_with_prefix(args.id.as_deref(), screen)?;
+        return grade_workspace::grade(&ids, args.class.as_deref(), screen);
     }
-    if wishes.repair {
+    if args.repair {
         return repair_progress::repair(screen);
     }
-    let (mut progress, warning) = learner_workspace::progress(screen)?;
-    if wishes.list {
-        list(&progress, screen);
-        return Ok(Exit::Fine);
+    let (mut progress, warning) = learner_workspace::load_progress(screen)?;
+    if args.list {
+        print_list(&progress, screen);
+        return Ok(CliExit::Success);
     }
-    let Some(id) = chosen(wishes.id.as_deref(), &progress, screen)? else {
+    let Some(id) = select_exercise(args.id.as_deref(), &progress, screen)? else {
         let none = embedded_assets::exercise_ids().is_empty();
         let text = if none { Course::NoExercises } else { Course::AllDone };
         screen.line(text.text(screen.lang));
-        return Ok(Exit::Fine);
+        return Ok(CliExit::Success);
     };
-    let exercise = open(id, screen)?;
-    if wishes.skip {
+    let exercise = load_exercise(id, screen)?;
+    if args.skip {
         if progress.state(id) != State::Done {
             progress.of(id).state = State::Skipped;
         }
-        learner_workspace::save_one(&progress, id).map_err(|it| it.told(screen))?;
+        learner_workspace::save_record(&progress, id).map_err(|error| error.report(screen))?;
         screen.line(&Course::WasSkipped.fill(screen.lang, &[("id", id)]));
-        return Ok(Exit::Fine);
+        return Ok(CliExit::Success);
     }
-    if wishes.reset {
+    if args.reset {
         return reset(&exercise, screen);
     }
-    if wishes.hint {
-        return hint(&exercise, &mut progress, screen);
+    if args.hint {
+        return print_next_hint(&exercise, &mut progress, screen);
     }
-    if wishes.solution {
-        return Ok(solution(&exercise, &progress, screen));
+    if args.solution {
+        return Ok(print_solution(&exercise, &progress, screen));
     }
-    if !wishes.words.is_empty() {
-        return incident_shell::command(&exercise, &wishes.words, None, screen);
+    if !args.kubectl_args.is_empty() {
+        return incident_shell::run_command(&exercise, &args.kubectl_args, None, screen);
     }
-    if wishes.serve {
+    if args.serve {
         incident_shell::serve(&exercise, screen)?;
-        return judged(&exercise, &mut progress, Asked { counts: true, lines: false }, screen);
+        return grade_and_save(
+            &exercise,
+            &mut progress,
+            GradingOptions { is_attempt: true, line_mode: false },
+            screen,
+        );
     }
     if let Some(part) = &exercise.program {
-        task(&exercise, screen);
-        learner_program_runner::rehearse(&exercise, part, screen)?;
-        return judged(&exercise, &mut progress, Asked { counts: true, lines: false }, screen);
+        print_task(&exercise, screen);
+        learner_program_runner::run_with_messages(&exercise, part, screen)?;
+        return grade_and_save(
+            &exercise,
+            &mut progress,
+            GradingOptions { is_attempt: true, line_mode: false },
+            screen,
+        );
     }
-    if !wishes.once && !wishes.lines && !screen.look.plain && on_terminal() {
-        return Ok(event_loop::learn(&exercise.id, warning, &wishes.open, screen));
+    if !args.once && !args.line_mode && !screen.options.plain && is_terminal() {
+        return Ok(event_loop::learn(&exercise.id, warning, &args.dashboard, screen));
     }
-    let person = std::io::stdin().is_terminal();
-    if !wishes.once && (wishes.lines || person) {
-        let sitting = line_mode::Sitting::begin(exercise, &mut progress, person, screen)?;
-        return sitting.listen(&line_mode::stdin(), screen);
+    let is_interactive = std::io::stdin().is_terminal();
+    if !args.once && (args.line_mode || is_interactive) {
+        let session =
+            line_mode::LineModeSession::start(exercise, &mut progress, is_interactive, screen)?;
+        return session.run(&line_mode::spawn_stdin_reader(), screen);
     }
-    learner_workspace::lay_out(&exercise).map_err(|it| it.told(screen))?;
-    task(&exercise, screen);
-    judged(&exercise, &mut progress, Asked { counts: true, lines: false }, screen)
+    learner_workspace::create_files(&exercise).map_err(|error| error.report(screen))?;
+    print_task(&exercise, screen);
+    grade_and_save(
+        &exercise,
+        &mut progress,
+        GradingOptions { is_attempt: true, line_mode: false },
+        screen,
+    )
 }
 
-/// Whether a person sits before a whole screen.
-fn on_terminal() -> bool {
+/// Whether both stdin and stdout are terminals.
+fn is_terminal() -> bool {
     std::io::stdin().is_terminal() && std::io::stdout().is_terminal()
 }
 
-/// The exercise that is meant: by its id or the beginning of it, or else the next one.
-fn chosen(
-    named: Option<&str>,
+/// Finds an exercise by id or unique prefix. Without one, returns the next open exercise.
+fn select_exercise(
+    prefix: Option<&str>,
     progress: &Progress,
-    screen: &mut Screen,
-) -> Result<Option<&'static str>, Exit> {
+    screen: &mut CliScreen,
+) -> Result<Option<&'static str>, CliExit> {
     let ids = embedded_assets::exercise_ids();
-    let Some(named) = named else {
-        let open = |id: &&str| !matches!(progress.state(id), State::Done | State::Skipped);
-        return Ok(ids.into_iter().find(open));
+    let Some(prefix) = prefix else {
+        let is_open = |id: &&str| !matches!(progress.state(id), State::Done | State::Skipped);
+        return Ok(ids.into_iter().find(is_open));
     };
-    let exact = ids.iter().find(|id| **id == named);
-    let mut begun = ids.iter().filter(|id| id.starts_with(named));
-    let only = begun.next().filter(|_| begun.next().is_none());
+    let exact = ids.iter().find(|id| **id == prefix);
+    let mut matching = ids.iter().filter(|id| id.starts_with(prefix));
+    let only = matching.next().filter(|_| matching.next().is_none());
     if let Some(id) = exact.or(only) {
         return Ok(Some(id));
     }
-    let many: Vec<&str> = ids.iter().copied().filter(|id| id.starts_with(named)).collect();
-    let args = [("id", named.to_owned()), ("names", many.join(", "))];
-    let mut text = if many.is_empty() {
-        let none = Course::NoExercise.fill(screen.lang, &[("id", named)]);
+    let matches: Vec<&str> = ids.iter().copied().filter(|id| id.starts_with(prefix)).collect();
+    let args = [("id", prefix.to_owned()), ("names", matches.join(", "))];
+    let mut text = if matches.is_empty() {
+        let none = Course::NoExercise.fill(screen.lang, &[("id", prefix)]);
         format!("{none}\n  {}", Course::NoneStarts.text(screen.lang))
     } else {
         Course::Several.fill(screen.lang, &args)
     };
-    let near = nearest(named, ids.iter().copied());
-    if !near.is_empty() {
-        let hint = Talk::DidYouMean.fill(screen.lang, &[("names", near.join(", "))]);
+    let similar = nearest(prefix, ids.iter().copied());
+    if !similar.is_empty() {
+        let hint = Talk::DidYouMean.fill(screen.lang, &[("names", similar.join(", "))]);
         text = format!("{text}\n  {hint}");
     }
-    screen.complain(&format!("{}: {text}", Talk::Error.text(screen.lang)));
-    Err(Exit::Usage)
+    screen.error(&format!("{}: {text}", Talk::Error.text(screen.lang)));
+    Err(CliExit::Usage)
 }
 
-/// The exercises whose ids begin so. Without a name: all of a course of one's own, or else all.
-fn all_that_begin(named: Option<&str>, screen: &mut Screen) -> Result<Vec<&'static str>, Exit> {
+/// The exercises whose ids start with `prefix`. Without a prefix: those of the custom course, or all if there
+/// is none.
+fn exercises_with_prefix(
+    prefix: Option<&str>,
+    screen: &mut CliScreen,
+) -> Result<Vec<&'static str>, CliExit> {
     let mut ids = embedded_assets::exercise_ids();
-    let is_own = |id: &&str| embedded_assets::is_own(&embedded_assets::path_of(id, "exercise.ron"));
-    match named {
-        Some(named) => ids.retain(|id| id.starts_with(named)),
-        None if ids.iter().any(is_own) => ids.retain(is_own),
+    let is_custom =
+        |id: &&str| embedded_assets::is_own(&embedded_assets::path_of(id, "exercise.ron"));
+    match prefix {
+        Some(prefix) => ids.retain(|id| id.starts_with(prefix)),
+        None if ids.iter().any(is_custom) => ids.retain(is_custom),
         None => {}
     }
     if ids.is_empty() {
-        // It complains, with the names that are near.
-        chosen(named, &Progress::default(), screen)?;
+        // This reports the error and suggests similar ids.
+        select_exercise(prefix, &Progress::default(), screen)?;
     }
     Ok(ids)
 }
 
-fn verify_all(wishes: &LearnArgs, screen: &mut Screen) -> Result<Exit, Exit> {
-    let seeds = wishes.seeds.unwrap_or(VERIFY_SEEDS);
+fn verify_all(args: &LearnArgs, screen: &mut CliScreen) -> Result<CliExit, CliExit> {
+    let seeds = args.seeds.unwrap_or(VERIFY_SEEDS);
     if seeds > limits::SEEDS {
-        let most = [("most", number_format::count(screen.lang, limits::SEEDS))];
-        let text = Talk::TooManySeeds.fill(screen.lang, &most);
-        screen.complain(&format!("{}: {text}", Talk::Error.text(screen.lang)));
-        return Err(Exit::Usage);
+        let params = [("most", number_format::count(screen.lang, limits::SEEDS))];
+        let text = Talk::TooManySeeds.fill(screen.lang, &params);
+        screen.error(&format!("{}: {text}", Talk::Error.text(screen.lang)));
+        return Err(CliExit::Usage);
     }
-    let only = all_that_begin(wishes.id.as_deref(), screen)?;
-    let mut wrong = exercise_author_checks::own_lessons(screen.lang);
-    wrong.extend(exercise_author_checks::verify(&only, seeds, screen.lang));
-    for text in &wrong {
+    let ids = exercises_with_prefix(args.id.as_deref(), screen)?;
+    let mut errors = exercise_author_checks::own_lessons(screen.lang);
+    errors.extend(exercise_author_checks::verify(&ids, seeds, screen.lang));
+    for text in &errors {
         screen.line(text);
     }
-    let (key, count) = if wrong.is_empty() {
-        (Course::Verified, only.len())
+    let (key, count) = if errors.is_empty() {
+        (Course::Verified, ids.len())
     } else {
-        (Course::NotVerified, wrong.len())
+        (Course::NotVerified, errors.len())
     };
     screen.line(&key.fill(screen.lang, &[("count", count.to_string())]));
-    Ok(if wrong.is_empty() { Exit::Fine } else { Exit::Failed })
+    Ok(if errors.is_empty() { CliExit::Success } else { CliExit::Failed })
 }

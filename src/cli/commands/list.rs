@@ -9,18 +9,19 @@ use crate::texts::cli::Help;
 use crate::texts::minor_commands::Commands;
 use crate::texts::{Key as _, Lang};
 
-use super::Verb;
-use crate::cli::clap_command_tree::{flag, sub};
-use crate::cli::exit_codes::Exit;
-use crate::cli::output::console::Screen;
+use super::SubcommandSpec;
+use crate::cli::clap_command_tree::{flag, subcommand};
+use crate::cli::exit_codes::CliExit;
+use crate::cli::output::console::CliScreen;
 
-pub(super) const VERB: Verb = Verb { name: "list", alias: "liste", define, run };
+pub(super) const VERB: SubcommandSpec =
+    SubcommandSpec { name: "list", alias: "liste", define, run };
 
 fn define(lang: Lang, names: (&'static str, &'static str)) -> clap::Command {
-    sub(lang, names, Commands::List, "").arg(flag(lang, "json", None, Help::Json))
+    subcommand(lang, names, Commands::List, "").arg(flag(lang, "json", None, Help::Json))
 }
 
-fn run(matches: &ArgMatches, screen: &mut Screen) -> Exit {
+fn run(matches: &ArgMatches, screen: &mut CliScreen) -> CliExit {
     let texts = Texts::of(screen.lang);
     let mut scenarios = embedded_assets::scenarios();
     scenarios.sort();
@@ -33,12 +34,12 @@ fn run(matches: &ArgMatches, screen: &mut Screen) -> Exit {
         let entries: Vec<Value> =
             scenarios.iter().map(|(name, title)| json!({"name": name, "title": title})).collect();
         screen.line(&json!({"schema": "prova.list/1", "scenarios": entries}).to_string());
-        return Exit::Fine;
+        return CliExit::Success;
     }
     let width = scenarios.iter().map(|(name, _)| name.len()).max().unwrap_or(0);
     for (name, title) in &scenarios {
         screen.line(&format!("{name:width$}  {title}"));
     }
-    screen.talk(Commands::ListHint.text(screen.lang));
-    Exit::Fine
+    screen.info(Commands::ListHint.text(screen.lang));
+    CliExit::Success
 }

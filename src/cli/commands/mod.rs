@@ -38,11 +38,11 @@ use clap::ArgMatches;
 use crate::texts::Lang;
 
 use crate::cli::clap_command_tree::root_command;
-use crate::cli::exit_codes::Exit;
-use crate::cli::output::console::Screen;
+use crate::cli::exit_codes::CliExit;
+use crate::cli::output::console::CliScreen;
 
 /// All commands, in the order of the help.
-pub(super) const VERBS: &[Verb] = &[
+pub(super) const VERBS: &[SubcommandSpec] = &[
     run::VERB,
     replay::VERB,
     sweep::VERB,
@@ -69,27 +69,26 @@ pub(super) const VERBS: &[Verb] = &[
     help::VERB,
 ];
 
-/// A command. The parser, the help, the man page and the completions all come from it.
+/// The definition of a subcommand, which drives the parser, help, man page and completions.
 #[derive(Debug)]
-pub(super) struct Verb {
+pub(super) struct SubcommandSpec {
     /// The English name.
     pub(super) name: &'static str,
     /// The Turkish alias.
     alias: &'static str,
     /// Builds the clap definition for the name and the alias.
     define: fn(Lang, (&'static str, &'static str)) -> clap::Command,
-    /// Runs it with the parsed arguments.
-    pub(super) run: fn(&ArgMatches, &mut Screen) -> Exit,
+    /// Runs the command with the parsed arguments.
+    pub(super) run: fn(&ArgMatches, &mut CliScreen) -> CliExit,
 }
 
-impl Verb {
+impl SubcommandSpec {
     /// The clap definition, with help in this language.
     pub(super) fn definition(&self, lang: Lang) -> clap::Command {
         (self.define)(lang, (self.name, self.alias))
     }
 }
 
-/// The whole tree of commands.
-fn tree(lang: Lang) -> clap::Command {
+fn command_tree(lang: Lang) -> clap::Command {
     root_command(lang).subcommands(VERBS.iter().map(|verb| verb.definition(lang)))
 }

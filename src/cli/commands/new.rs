@@ -19,20 +19,19 @@ use crate::texts::Lang;
 use crate::texts::cli::{Help, Talk};
 use crate::texts::output_files::Output;
 
-use super::Verb;
-use crate::cli::clap_command_tree::{flag, option, positional, sub};
-use crate::cli::exit_codes::Exit;
-use crate::cli::input_sources::{not_found, short, wrong_ending};
+use super::SubcommandSpec;
+use crate::cli::clap_command_tree::{flag, option, positional, subcommand};
+use crate::cli::exit_codes::CliExit;
+use crate::cli::input_sources::{built_in_path, check_extension, not_found_error};
 use crate::cli::output::atomic_write;
-use crate::cli::output::console::Screen;
-use crate::cli::output::file_error::trouble;
-use crate::cli::run_setup::load_given;
+use crate::cli::output::console::CliScreen;
+use crate::cli::output::file_error::write_error;
+use crate::cli::run_setup::load_inputs;
 use crate::cli::shared_options;
-use crate::cli::tui::session_files::{self, SESSION};
+use crate::cli::tui::session_files::{self, SESSION_FILE};
 
-pub(super) const VERB: Verb = Verb { name: "new", alias: "yeni", define, run };
+pub(super) const VERB: SubcommandSpec = SubcommandSpec { name: "new", alias: "yeni", define, run };
 
-/// The arguments of `new`.
 struct NewArgs {
     /// The file to write.
     file: String,
@@ -45,7 +44,7 @@ struct NewArgs {
 }
 
 fn define(lang: Lang, names: (&'static str, &'static str)) -> clap::Command {
-    sub(lang, names, Help::New, "DOSYA")
+    subcommand(lang, names, Help::New, "DOSYA")
         .arg(positional(lang, "file", "DOSYA", Help::NewFile).required(true))
         .arg(
             option(lang, ("from", "senaryodan"), "node-failure", Help::FromScenario)
@@ -58,76 +57,80 @@ fn define(lang: Lang, names: (&'static str, &'static str)) -> clap::Command {
         )
 }
 
-/// Writes a scenario; a file that is there is never written over.
-fn run(matches: &ArgMatches, screen: &mut Screen) -> Exit {
+/// Writes a scenario. An existing file is never overwritten.
+fn run(matches: &ArgMatches, screen: &mut CliScreen) -> CliExit {
     let args = NewArgs {
         file: shared_options::text(matches, "file").unwrap_or_default(),
         from: shared_options::text(matches, "from"),
         from_session: matches.get_flag("from-session"),
         from_cluster: shared_options::text(matches, "from-cluster"),
     };
-    create(&args, screen).err().unwrap_or(Exit::Fine)
+    create(&args, screen).err().unwrap_or(CliExit::Success)
 }
 
-fn create(wishes: &NewArgs, screen: &mut Screen) -> Result<(), Exit> {
-    let file = portable(&wishes.file);
+fn create(args: &NewArgs, screen: &mut CliScreen) -> Result<(), CliExit> {
+    let file = portable(&args.file);
     let (lang, file) = (screen.lang, file.as_str());
-    if let Some(why) = wrong_ending(file, lang) {
-        return Err(refused(&why, Exit::Usage, screen));
+    if let Some(error) = check_extension(file, lang) {
+        return Err(report_error(&error, CliExit::Usage, screen));
     }
-    let last = wishes.from_session.then(|| SESSION.to_owned());
-    let session = last.or_else(|| session_files::named(wishes.from.as_deref()?));
-    let (text, beside) = if let Some(session) = &session {
-        (of_session(session, file, screen)?, OrderedMap::new())
-    } else if let Some(name) = &wishes.from {
-        copied(name, screen)?
-    } else if let Some(dump) = &wishes.from_cluster {
-        (of_cluster(dump, file, screen)?, OrderedMap::new())
+    let last = args.from_session.then(|| SESSION_FILE.to_owned());
+    let session = last.or_else(|| session_files::find_session(args.from.as_deref()?));
+    let (text, siblings) = if let Some(session) = &session {
+        (scenario_from_session(session, file, screen)?, OrderedMap::new())
+    } else if let Some(name) = &args.from {
+        read_builtin_scenario(name, screen)?
+    } else if let Some(dump) = &args.from_cluster {
+        (scenario_from_dump(dump, file, screen)?, OrderedMap::new())
     } else {
         (template(lang).to_owned(), OrderedMap::new())
     };
-    let manifests = write_all(file, &text, &beside, screen)?;
+    let manifests = write_all(file, &text, &siblings, screen)?;
     for name in std::iter::once(file).chain(manifests.iter().map(String::as_str)) {
         screen.line(&Talk::Wrote.fill(lang, &[("file", name)]));
     }
     // A name that begins with a dash would be taken for an option.
     let argument = if file.starts_with('-') { format!("./{file}") } else { file.to_owned() };
-    screen.talk(&Talk::RunIt.fill(lang, &[("file", argument)]));
-    if let Some((_, former)) = session_files::former().pop().filter(|_| wishes.from_session) {
-        screen.talk(&Output::FormerSession.fill(lang, &[("file", former)]));
+    screen.info(&Talk::RunIt.fill(lang, &[("file", argument)]));
+    if let Some((_, previous)) =
+        session_files::archived_sessions().pop().filter(|_| args.from_session)
+    {
+        screen.info(&Output::FormerSession.fill(lang, &[("file", previous)]));
     }
     Ok(())
 }
 
-/// Writes a scenario and the manifests beside it, all or none; gives the names of the manifests.
+/// Writes a scenario and its manifests, all or none. Returns the names of the manifests.
 ///
 /// Errors: the exit code, after the reason was shown.
 fn write_all(
     file: &str,
     text: &str,
-    beside: &OrderedMap<String, String>,
-    screen: &mut Screen,
-) -> Result<Vec<String>, Exit> {
+    siblings: &OrderedMap<String, String>,
+    screen: &mut CliScreen,
+) -> Result<Vec<String>, CliExit> {
     let lang = screen.lang;
     let folder = file.rsplit_once('/').map(|(folder, _)| format!("{folder}/")).unwrap_or_default();
-    let manifests = beside.iter().map(|(name, text)| (format!("{folder}{name}"), text.as_str()));
-    let all: Vec<(String, &str)> = [(file.to_owned(), text)].into_iter().chain(manifests).collect();
-    let folders = all.iter().flat_map(|(name, _)| Path::new(name).ancestors().skip(1));
-    let mut new_folders: Vec<&Path> = folders.filter(|it| !atomic_write::is_taken(it)).collect();
+    let manifests = siblings.iter().map(|(name, text)| (format!("{folder}{name}"), text.as_str()));
+    let files: Vec<(String, &str)> =
+        [(file.to_owned(), text)].into_iter().chain(manifests).collect();
+    let folders = files.iter().flat_map(|(name, _)| Path::new(name).ancestors().skip(1));
+    let mut new_folders: Vec<&Path> =
+        folders.filter(|folder| !atomic_write::is_taken(folder)).collect();
     let mut written = Vec::new();
-    for (name, text) in &all {
+    for (name, text) in &files {
         match session_files::create(Path::new(name), text.as_bytes()) {
             Ok(()) => written.push(name.clone()),
-            Err(why) if why.kind() == ErrorKind::AlreadyExists && name == file => {
+            Err(error) if error.kind() == ErrorKind::AlreadyExists && name == file => {
                 let text = Talk::FileThere.fill(lang, &[("file", file)]);
-                return Err(refused(&text, Exit::Files, screen));
+                return Err(report_error(&text, CliExit::Io, screen));
             }
-            // The reader's own copy stays; so does one of an earlier scenario.
-            Err(why) if why.kind() == ErrorKind::AlreadyExists => {
-                screen.talk(&Talk::StaysAsItIs.fill(lang, &[("file", name)]));
+            // Keep an existing manifest, which belongs to the user or an earlier scenario.
+            Err(error) if error.kind() == ErrorKind::AlreadyExists => {
+                screen.info(&Talk::StaysAsItIs.fill(lang, &[("file", name)]));
             }
-            Err(why) => {
-                // What is left would block the next try.
+            Err(error) => {
+                // Roll back, because leftover files would block a retry.
                 for name in &written {
                     let _ = std::fs::remove_file(name);
                 }
@@ -135,58 +138,65 @@ fn write_all(
                 for folder in new_folders.iter().rev() {
                     let _ = std::fs::remove_dir(folder);
                 }
-                return Err(trouble(name)(why).told(screen));
+                return Err(write_error(name)(error).report(screen));
             }
         }
     }
     Ok(written.split_off(1))
 }
 
-fn refused(why: &str, exit: Exit, screen: &mut Screen) -> Exit {
-    screen.complain(&format!("{}: {why}", Talk::Error.text(screen.lang)));
+fn report_error(error: &str, exit: CliExit, screen: &mut CliScreen) -> CliExit {
+    screen.error(&format!("{}: {error}", Talk::Error.text(screen.lang)));
     exit
 }
 
-/// A kept session, with its manifests named as `file` sees them.
+/// Reads a saved session and rewrites its manifest paths relative to `file`.
 ///
 /// Errors: the exit code, after the reason was shown.
-fn of_session(session: &str, file: &str, screen: &mut Screen) -> Result<String, Exit> {
+fn scenario_from_session(
+    session: &str,
+    file: &str,
+    screen: &mut CliScreen,
+) -> Result<String, CliExit> {
     let lang = screen.lang;
     if file.split('/').any(|part| part == "..") {
-        return Err(refused(Talk::NoFolderAbove.text(lang), Exit::Usage, screen));
+        return Err(report_error(Talk::NoFolderAbove.text(lang), CliExit::Usage, screen));
     }
-    let kept = crate::cli::read_text_file::read(session).ok();
-    let later = crate::cli::output::newer_format_files::refuse_session(
+    let saved = crate::cli::read_text_file::read(session).ok();
+    let supported = crate::cli::output::newer_format_files::check_session_version(
         session,
-        kept.as_deref().unwrap_or_default().as_bytes(),
+        saved.as_deref().unwrap_or_default().as_bytes(),
     );
-    later.map_err(|it| it.told(screen))?;
-    let text = kept.and_then(|text| moved(&text, session, file));
+    supported.map_err(|error| error.report(screen))?;
+    let text = saved.and_then(|text| moved(&text, session, file));
     text.ok_or_else(|| {
-        refused(&Talk::NoSession.fill(lang, &[("file", session)]), Exit::Files, screen)
+        report_error(&Talk::NoSession.fill(lang, &[("file", session)]), CliExit::Io, screen)
     })
 }
 
-/// The text of a built-in scenario, and the files that it reads, by their paths beside it.
+/// Returns the text of a built-in scenario and the files that it reads, keyed by relative path.
 ///
 /// Errors: the exit code, after the reason was shown.
-fn copied(name: &str, screen: &mut Screen) -> Result<(String, OrderedMap<String, String>), Exit> {
-    let Some(path) = short(name) else {
-        let text = not_found(name, screen.lang).0;
-        screen.complain(&format!("{}: {text}", Talk::Error.text(screen.lang)));
-        return Err(Exit::Files);
+fn read_builtin_scenario(
+    name: &str,
+    screen: &mut CliScreen,
+) -> Result<(String, OrderedMap<String, String>), CliExit> {
+    let Some(path) = built_in_path(name) else {
+        let text = not_found_error(name, screen.lang).0;
+        screen.error(&format!("{}: {text}", Talk::Error.text(screen.lang)));
+        return Err(CliExit::Io);
     };
     let loaded = load(&[path.as_str()], &Overrides::default(), &embedded_assets::Shelf);
     let folder = path.rsplit_once('/').map_or("", |(folder, _)| folder);
-    let beside = loaded.files.iter().filter_map(|file| {
+    let siblings = loaded.files.iter().filter_map(|file| {
         let name = file.name.strip_prefix(folder)?.trim_start_matches('/');
         let text =
             embedded_assets::text(&file.name).filter(|_| atomic_write::stays_inside(name))?;
         Some((name.to_owned(), text.to_owned()))
     });
-    let mut beside: OrderedMap<String, String> = beside.collect();
-    let own = path.strip_prefix(folder).unwrap_or(&path).trim_start_matches('/');
-    Ok((beside.remove(own).unwrap_or_default(), beside))
+    let mut siblings: OrderedMap<String, String> = siblings.collect();
+    let scenario = path.strip_prefix(folder).unwrap_or(&path).trim_start_matches('/');
+    Ok((siblings.remove(scenario).unwrap_or_default(), siblings))
 }
 
 /// The first worker, or else the first control plane node. The only node of a cluster is not drained: its pods
@@ -198,26 +208,27 @@ fn node_to_drain(cluster: &ClusterPlan) -> Option<&str> {
     nodes.next().filter(|_| nodes.next().is_some())
 }
 
-/// A scenario that begins with a dumped cluster, expects that all stays well, and drains a node.
+/// Generates a scenario that starts from a cluster dump, drains a node, and expects the cluster to stay
+/// healthy.
 ///
 /// Errors: the exit code, after the reason was shown.
-fn of_cluster(dump: &str, file: &str, screen: &mut Screen) -> Result<String, Exit> {
-    let staged = load_given(&[dump.to_owned()], &Overrides::default(), false, screen)?;
-    let names: Vec<&str> = staged.names.iter().map(String::as_str).collect();
-    let first = node_to_drain(&staged.plan.cluster);
+fn scenario_from_dump(dump: &str, file: &str, screen: &mut CliScreen) -> Result<String, CliExit> {
+    let prepared = load_inputs(&[dump.to_owned()], &Overrides::default(), false, screen)?;
+    let names: Vec<&str> = prepared.names.iter().map(String::as_str).collect();
+    let first = node_to_drain(&prepared.plan.cluster);
     let drain = |name: &str| format!("(at: \"1m\", do: drain({name:?}))");
-    let text = (!staged.plan.cluster.dumps.is_empty())
-        .then(|| written(&names, &staged.overrides, &staged.plan, &staged.shelf))
+    let text = (!prepared.plan.cluster.dumps.is_empty())
+        .then(|| written(&names, &prepared.overrides, &prepared.plan, &prepared.sources))
         .flatten()
-        .and_then(|written| match first {
-            Some(node) => with_entry(&written.text, "steps", &drain(node)),
-            None => Some(written.text),
+        .and_then(|scenario| match first {
+            Some(node) => with_entry(&scenario.text, "steps", &drain(node)),
+            None => Some(scenario.text),
         })
         .and_then(|text| with_field(&text, &["until"], "\"20m\""))
         .and_then(|text| moved(&text, "dump.ron", file));
     text.ok_or_else(|| {
         let text = Talk::NoDump.fill(screen.lang, &[("file", dump)]);
-        screen.complain(&format!("{}: {text}", Talk::Error.text(screen.lang)));
-        Exit::Invalid
+        screen.error(&format!("{}: {text}", Talk::Error.text(screen.lang)));
+        CliExit::Invalid
     })
 }

@@ -1,7 +1,6 @@
 //! `prova quiz`: asks a chapter's questions one by one in plain text.
 //!
-//! One line is one answer, so that the command works in a pipe as well. An empty line passes a
-//! question over.
+//! Each input line is one answer, so the command also works in a pipe. An empty line skips a question.
 
 use std::io::{BufRead as _, IsTerminal as _};
 
@@ -15,17 +14,18 @@ use crate::texts::cli::Help;
 use crate::texts::course::Course;
 use crate::texts::{Key as _, Lang};
 
-use super::Verb;
-use crate::cli::chapter_argument::{chapter_ids, meant, unknown};
-use crate::cli::clap_command_tree::{positional, sub};
+use super::SubcommandSpec;
+use crate::cli::chapter_argument::{chapter_ids, meant, report_unknown_id};
+use crate::cli::clap_command_tree::{positional, subcommand};
 use crate::cli::exercises::lesson_progress_file;
-use crate::cli::exit_codes::Exit;
-use crate::cli::output::console::{Paint, Screen};
+use crate::cli::exit_codes::CliExit;
+use crate::cli::output::console::{CliScreen, Paint};
 
-pub(super) const VERB: Verb = Verb { name: "quiz", alias: "sinama", define, run };
+pub(super) const VERB: SubcommandSpec =
+    SubcommandSpec { name: "quiz", alias: "sinama", define, run };
 
 fn define(lang: Lang, names: (&'static str, &'static str)) -> clap::Command {
-    sub(lang, names, Help::Quiz, "[BÖLÜM]").arg(positional(
+    subcommand(lang, names, Help::Quiz, "[BÖLÜM]").arg(positional(
         lang,
         "chapter",
         "BÖLÜM",
@@ -33,87 +33,93 @@ fn define(lang: Lang, names: (&'static str, &'static str)) -> clap::Command {
     ))
 }
 
-fn run(matches: &ArgMatches, screen: &mut Screen) -> Exit {
-    let Some(named) = matches.get_one::<String>("chapter").map(String::as_str) else {
-        list(screen);
-        return Exit::Fine;
+fn run(matches: &ArgMatches, screen: &mut CliScreen) -> CliExit {
+    let Some(input) = matches.get_one::<String>("chapter").map(String::as_str) else {
+        list_quizzes(screen);
+        return CliExit::Success;
     };
-    let ids = chapters();
-    let Some(id) = meant(named, &ids) else { return unknown(Course::NoQuiz, named, &ids, screen) };
+    let ids = chapters_with_quiz();
+    let Some(id) = meant(input, &ids) else {
+        return report_unknown_id(Course::NoQuiz, input, &ids, screen);
+    };
     let Some(loaded) = spoken(id, screen.lang) else {
-        return unknown(Course::NoQuiz, named, &ids, screen);
+        return report_unknown_id(Course::NoQuiz, input, &ids, screen);
     };
-    let wrong = ron_loader::errors(&loaded, screen.lang);
+    let errors = ron_loader::errors(&loaded, screen.lang);
     let Some(questions) = loaded.value else {
-        screen.complain(&wrong);
-        return Exit::Invalid;
+        screen.error(&errors);
+        return CliExit::Invalid;
     };
-    asked(id, &questions, screen)
+    run_quiz(id, &questions, screen)
 }
 
 /// Ids of the chapters that have questions, in their order.
-fn chapters() -> Vec<String> {
+fn chapters_with_quiz() -> Vec<String> {
     chapter_ids().into_iter().filter(|id| of_chapter(id).is_some()).collect()
 }
 
-/// Every chapter that has questions, with their number.
-fn list(screen: &mut Screen) {
+/// Prints each chapter that has a quiz, with its number of questions.
+fn list_quizzes(screen: &mut CliScreen) {
     let lang = screen.lang;
-    let head = screen.painted(Course::QuizList.text(lang), Paint::Bold);
+    let head = screen.styled(Course::QuizList.text(lang), Paint::Bold);
     screen.line(&head);
-    for id in chapters() {
-        let count = of_chapter(&id).and_then(|loaded| loaded.value).map_or(0, |all| all.len());
+    for id in chapters_with_quiz() {
+        let count =
+            of_chapter(&id).and_then(|loaded| loaded.value).map_or(0, |questions| questions.len());
         let count = Course::QuizCount.fill(lang, &[("count", count.to_string())]);
         screen.line(&format!("  {id:<30} {count}"));
     }
     screen.line(Course::QuizHow.text(lang));
 }
 
-/// Asks every question and counts.
-fn asked(id: &str, questions: &[Quiz], screen: &mut Screen) -> Exit {
+/// Asks every question and prints the score.
+fn run_quiz(id: &str, questions: &[Quiz], screen: &mut CliScreen) -> CliExit {
     let lang = screen.lang;
-    let all = questions.len();
+    let total = questions.len();
     let parsed = chapter_in(id, lang).and_then(|loaded| loaded.value);
     let title = parsed.map_or_else(|| id.to_owned(), |chapter| chapter.head.name(lang).to_owned());
-    let args = [("title", title), ("count", all.to_string())];
-    let head = screen.painted(&Course::QuizHead.fill(lang, &args), Paint::Bold);
+    let args = [("title", title), ("count", total.to_string())];
+    let head = screen.styled(&Course::QuizHead.fill(lang, &args), Paint::Bold);
     screen.line(&head);
-    let (mut right, mut progress) = (0, LessonProgress::default());
+    let (mut correct, mut progress) = (0, LessonProgress::default());
     for (number, question) in questions.iter().enumerate() {
-        ask((number + 1, all), question, screen);
-        let Some(answer) = answer(question, screen) else {
+        print_question((number + 1, total), question, screen);
+        let Some(answer) = read_answer(question, screen) else {
             screen.line("");
             screen.line(Course::QuizEnded.text(lang));
             break;
         };
-        let is_right = told(question, &answer, screen);
-        right += usize::from(is_right);
+        let is_correct = print_feedback(question, &answer, screen);
+        correct += usize::from(is_correct);
         if !answer.is_empty() {
-            progress.of(id).answered(&question.id, Outcome::of(is_right));
+            progress.of(id).answered(&question.id, Outcome::of(is_correct));
         }
     }
-    // The quiz works in a read-only folder too; its exit code is the score's.
-    if let Some(Err(why)) =
+    // A failed save is only reported: the quiz works in a read-only directory, and the score decides the
+    // exit code.
+    if let Some(Err(error)) =
         (!progress.chapters.is_empty()).then(|| lesson_progress_file::save(&progress))
     {
-        screen.talk(&why.text(lang));
+        screen.info(&error.text(lang));
     }
-    let paint = if right == all { Paint::Good } else { Paint::Bad };
-    let args = [("right", right.to_string()), ("all", all.to_string())];
-    let score = screen.painted(&Course::QuizScore.fill(lang, &args), paint);
+    let paint = if correct == total { Paint::Good } else { Paint::Bad };
+    let args = [("right", correct.to_string()), ("all", total.to_string())];
+    let score = screen.styled(&Course::QuizScore.fill(lang, &args), paint);
     screen.line("");
     screen.line(&score);
-    if right == all { Exit::Fine } else { Exit::Failed }
+    if correct == total { CliExit::Success } else { CliExit::Failed }
 }
 
-fn ask((number, all): (usize, usize), question: &Quiz, screen: &mut Screen) {
+fn print_question((number, total): (usize, usize), question: &Quiz, screen: &mut CliScreen) {
     screen.line("");
-    screen.wrapped("", &format!("{number}/{all} {}", question.ask), Paint::Bold, 4);
-    for (at, option) in question.options().iter().enumerate() {
-        screen.wrapped("  ", &format!("{}) {option}", at + 1), Paint::Plain, 5);
+    screen.write_wrapped("", &format!("{number}/{total} {}", question.ask), Paint::Bold, 4);
+    for (index, option) in question.options().iter().enumerate() {
+        screen.write_wrapped("  ", &format!("{}) {option}", index + 1), Paint::Plain, 5);
     }
-    let how = match &question.kind {
-        QuizKind::Choice(choice) if choice.options.iter().filter(|one| one.right).count() > 1 => {
+    let prompt = match &question.kind {
+        QuizKind::Choice(choice)
+            if choice.options.iter().filter(|option| option.right).count() > 1 =>
+        {
             Course::QuizSeveral
         }
         QuizKind::Choice(_) => Course::QuizOne,
@@ -125,27 +131,28 @@ fn ask((number, all): (usize, usize), question: &Quiz, screen: &mut Screen) {
         QuizKind::Number(number) => number.unit.as_str(),
         QuizKind::Choice(_) | QuizKind::Order(_) | QuizKind::Short(_) => "",
     };
-    let how = how.fill(screen.lang, &[("unit", unit)]);
-    screen.write(&format!("{} > ", how.trim_end()));
+    let prompt = prompt.fill(screen.lang, &[("unit", unit)]);
+    screen.write(&format!("{} > ", prompt.trim_end()));
     screen.flush();
 }
 
-/// The next line; a person is asked again when it cannot be an answer. None at the end of input.
-fn answer(question: &Quiz, screen: &mut Screen) -> Option<String> {
+/// Reads the next answer, prompting again on a terminal if it is malformed. Returns `None` at the end of
+/// input.
+fn read_answer(question: &Quiz, screen: &mut CliScreen) -> Option<String> {
     let stdin = std::io::stdin();
-    let person = stdin.is_terminal();
+    let is_interactive = stdin.is_terminal();
     loop {
         let mut line = String::new();
         let read = stdin.lock().read_line(&mut line).ok()?;
         if read == 0 {
             return None;
         }
-        if !person {
-            // What a person types is seen as it is typed; what comes from a pipe is not.
+        if !is_interactive {
+            // Echo piped input, which the terminal does not show.
             screen.line(line.trim());
         }
         let line = line.trim().to_owned();
-        if line.is_empty() || !person || possible(question, &line) {
+        if line.is_empty() || !is_interactive || is_well_formed(question, &line) {
             return Some(line);
         }
         screen.write(&format!("{} > ", Course::QuizAgain.text(screen.lang)));
@@ -153,8 +160,8 @@ fn answer(question: &Quiz, screen: &mut Screen) -> Option<String> {
     }
 }
 
-/// Whether a line can be an answer at all.
-fn possible(question: &Quiz, line: &str) -> bool {
+/// Whether a line has the right format for an answer.
+fn is_well_formed(question: &Quiz, line: &str) -> bool {
     match &question.kind {
         QuizKind::Choice(choice) => {
             let count = choice.options.len();
@@ -162,31 +169,35 @@ fn possible(question: &Quiz, line: &str) -> bool {
                 part.trim().parse::<usize>().is_ok_and(|number| (1..=count).contains(&number))
             })
         }
-        QuizKind::Order(right) => line.split(',').count() == right.len(),
+        QuizKind::Order(correct) => line.split(',').count() == correct.len(),
         QuizKind::Number(_) => line.replace(',', ".").parse::<f64>().is_ok(),
         QuizKind::Short(_) => true,
     }
 }
 
-/// Says whether an answer is right, and why.
-fn told(question: &Quiz, answer: &str, screen: &mut Screen) -> bool {
+/// Prints whether an answer is correct, with the explanation, and returns the result.
+fn print_feedback(question: &Quiz, answer: &str, screen: &mut CliScreen) -> bool {
     let lang = screen.lang;
-    let held = question.accepts(answer);
-    let key = if held { Course::QuizRight } else { Course::QuizWrong };
-    let paint = if held { Paint::Good } else { Paint::Bad };
-    let said = screen.painted(key.text(lang), paint);
-    // In plain output the mark is a word that says the same.
-    let sign = if screen.look.plain { String::new() } else { format!("{} ", screen.mark(held)) };
-    screen.line(&format!("  {sign}{said}"));
-    if !held {
+    let is_correct = question.accepts(answer);
+    let key = if is_correct { Course::QuizRight } else { Course::QuizWrong };
+    let paint = if is_correct { Paint::Good } else { Paint::Bad };
+    let verdict = screen.styled(key.text(lang), paint);
+    // In plain output the mark would only repeat the verdict.
+    let sign = if screen.options.plain {
+        String::new()
+    } else {
+        format!("{} ", screen.status_mark(is_correct))
+    };
+    screen.line(&format!("  {sign}{verdict}"));
+    if !is_correct {
         for note in question.notes(answer) {
             let text = Course::Note.fill(lang, &[("note", note)]);
-            screen.wrapped("    ", &text, Paint::Warning, 10);
+            screen.write_wrapped("    ", &text, Paint::Warning, 10);
         }
         let text = Course::QuizAnswer.fill(lang, &[("answer", question.solution(lang))]);
-        screen.wrapped("    ", &text, Paint::Plain, 10);
+        screen.write_wrapped("    ", &text, Paint::Plain, 10);
     }
-    let why = Course::QuizWhy.fill(lang, &[("why", question.why.as_str())]);
-    screen.wrapped("    ", &why, Paint::Plain, 10);
-    held
+    let explanation = Course::QuizWhy.fill(lang, &[("why", question.why.as_str())]);
+    screen.write_wrapped("    ", &explanation, Paint::Plain, 10);
+    is_correct
 }

@@ -1,4 +1,4 @@
-//! `prova run`: runs a scenario or manifests and gives the verdict.
+//! `prova run`: runs a scenario or manifests and prints the verdict.
 
 #![expect(
     clippy::disallowed_types,
@@ -18,27 +18,28 @@ use crate::texts::Lang;
 use crate::texts::cli::{Help, Talk};
 use crate::texts::minor_commands::Commands;
 
-use super::Verb;
-use crate::cli::clap_command_tree::{flag, option, place, positional, sub};
-use crate::cli::exit_codes::Exit;
+use super::SubcommandSpec;
+use crate::cli::clap_command_tree::{flag, option, positional, subcommand, value_name};
+use crate::cli::exit_codes::CliExit;
 use crate::cli::number_format;
-use crate::cli::output::console::Screen;
-use crate::cli::output::io_error_messages::reason;
-use crate::cli::output::progress::Progress;
-use crate::cli::prepared_run::Prepared;
+use crate::cli::output::console::CliScreen;
+use crate::cli::output::io_error_messages::describe_io_error;
+use crate::cli::output::progress::ProgressIndicator;
+use crate::cli::prepared_run::PreparedPlan;
 use crate::cli::reports::narrate::Narrator;
 use crate::cli::reports::output_files::RunArgs;
-use crate::cli::reports::recording_format::Writer;
+use crate::cli::reports::recording_format::RecordingWriter;
 use crate::cli::reports::{junit, output_files, print_verdict, run_summary};
-use crate::cli::run_playback_loop::{ForgetFacts, Reader, play};
-use crate::cli::run_setup::{begin, load_given};
+use crate::cli::run_playback_loop::{ForgetFacts, RunReader, advance_run};
+use crate::cli::run_setup::{load_inputs, start_run};
 use crate::cli::shared_options;
 
-pub(super) const VERB: Verb = Verb { name: "run", alias: "calistir", define, run };
+pub(super) const VERB: SubcommandSpec =
+    SubcommandSpec { name: "run", alias: "calistir", define, run };
 
 fn define(lang: Lang, names: (&'static str, &'static str)) -> clap::Command {
-    let junit = Arg::new("junit").long("junit").value_name(place(lang, "DOSYA"));
-    sub(lang, names, Help::Run, "DOSYA…")
+    let junit = Arg::new("junit").long("junit").value_name(value_name(lang, "DOSYA"));
+    subcommand(lang, names, Help::Run, "DOSYA…")
         .arg(positional(lang, "files", "DOSYA", Help::Files).num_args(1..))
         .arg(shared_options::kustomize_arg(lang))
         .args(shared_options::override_args(lang))
@@ -59,151 +60,155 @@ fn parse(matches: &ArgMatches) -> RunArgs {
     }
 }
 
-fn run(matches: &ArgMatches, screen: &mut Screen) -> Exit {
-    let wishes = &parse(matches);
-    let ended = match &wishes.junit {
-        Some(name) => with_junit(name, wishes, screen),
-        None => load(wishes, screen)
-            .and_then(|staged| judge(&staged, wishes, screen))
+fn run(matches: &ArgMatches, screen: &mut CliScreen) -> CliExit {
+    let args = &parse(matches);
+    let result = match &args.junit {
+        Some(name) => run_with_junit(name, args, screen),
+        None => load(args, screen)
+            .and_then(|prepared| run_and_report(&prepared, args, screen))
             .map(|(exit, _)| exit),
     };
-    ended.unwrap_or_else(|exit| exit)
+    result.unwrap_or_else(|exit| exit)
 }
 
-fn load(wishes: &RunArgs, screen: &mut Screen) -> Result<Prepared, Exit> {
-    load_given(&wishes.files, &wishes.overrides, wishes.json, screen)
+fn load(args: &RunArgs, screen: &mut CliScreen) -> Result<PreparedPlan, CliExit> {
+    load_inputs(&args.files, &args.overrides, args.json, screen)
 }
 
-/// Writes the report even if there is no verdict, so that CI never reads that of an earlier run.
-fn with_junit(name: &str, wishes: &RunArgs, screen: &mut Screen) -> Result<Exit, Exit> {
-    let mut file = output_files::open_junit(name, wishes, screen)?;
-    let loaded = load(wishes, screen);
-    if let Ok(staged) = &loaded {
-        output_files::check_junit_is_no_input(name, staged.shelf.read_so_far().keys(), screen)?;
+/// Writes the report even if there is no verdict, so that CI never reads a stale one.
+fn run_with_junit(name: &str, args: &RunArgs, screen: &mut CliScreen) -> Result<CliExit, CliExit> {
+    let mut file = output_files::open_junit(name, args, screen)?;
+    let loaded = load(args, screen);
+    if let Ok(prepared) = &loaded {
+        output_files::check_junit_is_not_input(
+            name,
+            prepared.sources.read_so_far().keys(),
+            screen,
+        )?;
     }
     let (exit, xml) = loaded
-        .and_then(|staged| judge(&staged, wishes, screen))
+        .and_then(|prepared| run_and_report(&prepared, args, screen))
         .unwrap_or_else(|exit| (exit, None));
-    let xml = xml.unwrap_or_else(|| junit::of_error(&wishes.files, exit, &screen.errors));
+    let xml = xml.unwrap_or_else(|| junit::run_error_report(&args.files, exit, &screen.errors));
     match file.write_all(xml.as_bytes()).and_then(|()| file.commit()) {
-        Ok(()) => screen.talk(&Talk::Wrote.fill(screen.lang, &[("file", name)])),
-        // A reader that goes away is no error.
-        Err(why) if why.kind() == ErrorKind::BrokenPipe => {}
-        Err(why) => return Err(unwritable(name, &why, screen)),
+        Ok(()) => screen.info(&Talk::Wrote.fill(screen.lang, &[("file", name)])),
+        // A closed pipe is not an error.
+        Err(error) if error.kind() == ErrorKind::BrokenPipe => {}
+        Err(error) => return Err(report_write_error(name, &error, screen)),
     }
     Ok(exit)
 }
 
-/// Runs the plan; gives the exit code of the verdict, and the JUnit report if one is wanted.
+/// Runs the plan. Returns the verdict's exit code and, if requested, the JUnit report.
 ///
 /// Errors: the exit code, after the reason was shown.
-fn judge(
-    staged: &Prepared,
-    wishes: &RunArgs,
-    screen: &mut Screen,
-) -> Result<(Exit, Option<String>), Exit> {
-    let mut run = begin(staged, screen)?;
+fn run_and_report(
+    prepared: &PreparedPlan,
+    args: &RunArgs,
+    screen: &mut CliScreen,
+) -> Result<(CliExit, Option<String>), CliExit> {
+    let mut run = start_run(prepared, screen)?;
     run.skip_inspection();
-    let mut writers = output_files::open_all(wishes, staged, run.sim().seed(), screen)?;
+    let mut writers =
+        output_files::open_recording_writers(args, prepared, run.sim().seed(), screen)?;
     // Only the header of a recording needs the texts, and a dump is large.
-    staged.shelf.release();
+    prepared.sources.release();
     let started = Instant::now();
-    tell(staged, &mut run, wishes, &mut writers, screen);
+    run_with_readers(prepared, &mut run, args, &mut writers, screen);
     if run.lacks_facts() {
-        // The same seed gives the same run, this time with the causes of the failure.
-        run = begin(staged, screen)?;
+        // Repeat the run with the same seed, this time keeping the facts that explain the failure.
+        run = start_run(prepared, screen)?;
         run.skip_inspection();
-        play(&mut run, None, &mut [], &Progress::begin(Talk::Playing, screen));
+        advance_run(&mut run, None, &mut [], &ProgressIndicator::start(Talk::Playing, screen));
     }
-    let end = run.report();
-    if wishes.json {
-        let value = run_summary::to_json(staged, &run, &end, screen.lang);
+    let report = run.report();
+    if args.json {
+        let value = run_summary::to_json(prepared, &run, &report, screen.lang);
         screen.line(&value.to_string());
-    } else if !screen.closed() {
-        print_verdict::closing(staged, &run, &end, screen);
+    } else if !screen.is_closed() {
+        print_verdict::print_report(prepared, &run, &report, screen);
     }
     for (path, writer) in writers {
-        if let Err(why) = writer.close() {
-            return Err(unwritable(&path, &why, screen));
+        if let Err(error) = writer.close() {
+            return Err(report_write_error(&path, &error, screen));
         }
-        screen.talk(&Talk::Wrote.fill(screen.lang, &[("file", path)]));
+        screen.info(&Talk::Wrote.fill(screen.lang, &[("file", path)]));
     }
-    took(
+    print_elapsed(
         &run,
         Span::nanos(u64::try_from(started.elapsed().as_nanos()).unwrap_or(u64::MAX)),
         screen,
     );
-    let exit = run_summary::exit_of(&end.verdict);
-    let xml = wishes.junit.is_some().then(|| junit::of_run(staged, &run, &end, screen.lang));
-    // The process ends: the system takes all memory back at once, while freeing millions of objects
-    // one by one takes seconds.
+    let exit = run_summary::exit_code(&report.verdict);
+    let xml = args.junit.is_some().then(|| junit::run_report(prepared, &run, &report, screen.lang));
+    // The process is about to exit, and freeing millions of objects one by one would take seconds.
     std::mem::forget(run);
     Ok((exit, xml))
 }
 
-/// Plays with the readers that were wished for.
-fn tell(
-    staged: &Prepared,
+/// Runs the simulation with the requested output writers and narration.
+fn run_with_readers(
+    prepared: &PreparedPlan,
     run: &mut Run,
-    wishes: &RunArgs,
-    writers: &mut [(String, Writer)],
-    screen: &mut Screen,
+    args: &RunArgs,
+    writers: &mut [(String, RecordingWriter)],
+    screen: &mut CliScreen,
 ) {
-    let story = !wishes.json && !screen.look.quiet;
-    if story {
-        print_verdict::opening(staged, run.sim().seed(), screen);
+    let narrate = !args.json && !screen.options.quiet;
+    if narrate {
+        print_verdict::print_header(prepared, run.sim().seed(), screen);
     }
     let mut forget = ForgetFacts;
-    let mut readers: Vec<&mut dyn Reader> = Vec::new();
+    let mut readers: Vec<&mut dyn RunReader> = Vec::new();
     if writers.is_empty() {
         readers.push(&mut forget);
     }
     for (_, writer) in writers.iter_mut() {
         readers.push(writer);
     }
-    let progress = Progress::begin(Talk::Playing, screen);
-    if story {
-        let mut narrator = Narrator::new(screen, &staged.plan);
+    let progress = ProgressIndicator::start(Talk::Playing, screen);
+    if narrate {
+        let mut narrator = Narrator::new(screen, &prepared.plan);
         readers.push(&mut narrator);
-        play(run, None, &mut readers, &progress);
+        advance_run(run, None, &mut readers, &progress);
         narrator.finish();
     } else {
-        play(run, None, &mut readers, &progress);
+        advance_run(run, None, &mut readers, &progress);
     }
-    // The readers may have gone, but the exit code is the verdict on the whole run.
-    if run.now() < staged.plan.until {
-        run.play_until(staged.plan.until);
+    // The readers may have stopped early, but the exit code must reflect the whole run.
+    if run.now() < prepared.plan.until {
+        run.play_until(prepared.plan.until);
     }
 }
 
-fn took(run: &Run, real: Span, screen: &mut Screen) {
+fn print_elapsed(run: &Run, real: Span, screen: &mut CliScreen) {
     let lang = screen.lang;
     let simulated = number_format::span(lang, run.now().since(SimTime::ZERO));
     let args = [("virtual", simulated), ("real", number_format::span(lang, real))];
-    screen.talk(&Talk::Took.fill(lang, &args));
+    screen.info(&Talk::Took.fill(lang, &args));
 }
 
-fn unwritable(path: &str, why: &std::io::Error, screen: &mut Screen) -> Exit {
-    let args = [("file", path.to_owned()), ("reason", reason(why, screen.lang))];
+fn report_write_error(path: &str, error: &std::io::Error, screen: &mut CliScreen) -> CliExit {
+    let args = [("file", path.to_owned()), ("reason", describe_io_error(error, screen.lang))];
     let text = Talk::FileUnwritable.fill(screen.lang, &args);
-    screen.complain(&format!("{}: {text}", Talk::Error.text(screen.lang)));
-    Exit::Files
+    screen.error(&format!("{}: {text}", Talk::Error.text(screen.lang)));
+    CliExit::Io
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::cli::commands::argument_parsing::read;
+    use crate::cli::commands::argument_parsing::parse_command_line;
 
     fn parsed(line: &str) -> RunArgs {
-        let words: Vec<String> = line.split(' ').map(str::to_owned).collect();
-        let read = read(&words, Lang::Tr).expect(line);
-        assert_eq!(read.verb.name, "run");
-        parse(&read.matches)
+        let args: Vec<String> = line.split(' ').map(str::to_owned).collect();
+        let command = parse_command_line(&args, Lang::Tr).expect(line);
+        assert_eq!(command.verb.name, "run");
+        parse(&command.matches)
     }
 
     #[test]
-    fn turkish_and_english_words_mean_the_same() {
+    fn turkish_and_english_arguments_parse_equally() {
         let english = parsed("prova run a.ron --seed 7 --until 3m --set x=1 --plain");
         let turkish = parsed("prova calistir a.ron --tohum 7 --bitis 3m --ayar x=1 --duz");
         assert_eq!(format!("{english:?}"), format!("{turkish:?}"));
@@ -211,14 +216,14 @@ mod tests {
     }
 
     #[test]
-    fn folders_for_kustomize_are_files_of_their_own() {
+    fn kustomize_directories_are_added_to_the_files() {
         let args = parsed("prova run a.yaml -k shop/prod --create-namespace");
         assert_eq!(args.files, ["a.yaml", "kustomize://shop/prod"]);
         assert!(args.overrides.namespaces);
     }
 
     #[test]
-    fn no_command_plays_the_default_scenario() {
+    fn missing_subcommand_runs_the_default_scenario() {
         assert_eq!(parsed("prova --plain").files, ["node-failure"]);
     }
 }

@@ -11,23 +11,23 @@ use crate::lab::Timeline;
 use crate::texts::serve::Serve;
 use crate::texts::{Key as _, Lang};
 
-use super::Verb;
-use crate::cli::clap_command_tree::{flag, option, place, positional, sub};
-use crate::cli::exit_codes::Exit;
-use crate::cli::output::console::Screen;
-use crate::cli::output::io_error_messages::reason;
+use super::SubcommandSpec;
+use crate::cli::clap_command_tree::{flag, option, positional, subcommand, value_name};
+use crate::cli::exit_codes::CliExit;
+use crate::cli::output::console::CliScreen;
+use crate::cli::output::io_error_messages::describe_io_error;
 use crate::cli::serving::boot_served_cluster::{self, fail};
-use crate::cli::serving::real_time_pacing::{Clock, Speed};
-use crate::cli::serving::save_as_scenario::Session;
+use crate::cli::serving::real_time_pacing::{PacingClock, Speed};
+use crate::cli::serving::save_as_scenario::ServedSession;
 use crate::cli::serving::shutdown_signals::catch_signals;
-use crate::cli::serving::{Serving, kubeconfig_location};
+use crate::cli::serving::{TimelineServer, kubeconfig_location};
 use crate::cli::shared_options;
 
-pub(super) const VERB: Verb = Verb { name: "serve", alias: "sun", define, run };
+pub(super) const VERB: SubcommandSpec = SubcommandSpec { name: "serve", alias: "sun", define, run };
 
 fn define(lang: Lang, names: (&'static str, &'static str)) -> clap::Command {
     let port = Arg::new("port").long("port").value_name("N").value_parser(value_parser!(u16));
-    sub(lang, names, Serve::About, "[DOSYA…]")
+    subcommand(lang, names, Serve::About, "[DOSYA…]")
         .arg(positional(lang, "files", "DOSYA", Serve::Files).num_args(1..))
         .args(boot_served_cluster::scenario_args(lang))
         .arg(speed_arg(lang))
@@ -43,56 +43,60 @@ pub(super) fn speed_arg(lang: Lang) -> Arg {
 }
 
 pub(super) fn kubeconfig_arg(lang: Lang, help: Serve) -> Arg {
-    Arg::new("kubeconfig").long("kubeconfig").value_name(place(lang, "DOSYA")).help(help.text(lang))
+    Arg::new("kubeconfig")
+        .long("kubeconfig")
+        .value_name(value_name(lang, "DOSYA"))
+        .help(help.text(lang))
 }
 
-fn run(matches: &ArgMatches, screen: &mut Screen) -> Exit {
+fn run(matches: &ArgMatches, screen: &mut CliScreen) -> CliExit {
     serve(matches, screen).unwrap_or_else(|exit| exit)
 }
 
-fn serve(matches: &ArgMatches, screen: &mut Screen) -> Result<Exit, Exit> {
+fn serve(matches: &ArgMatches, screen: &mut CliScreen) -> Result<CliExit, CliExit> {
     let lang = screen.lang;
     let name = shared_options::text(matches, "kubeconfig");
     let path = kubeconfig_location::destination(
-        name.as_deref().unwrap_or(kubeconfig_location::DEFAULT),
+        name.as_deref().unwrap_or(kubeconfig_location::DEFAULT_PATH),
         lang,
     )
-    .map_err(|why| fail(screen, &why, Exit::Files))?;
+    .map_err(|error| fail(screen, &error, CliExit::Io))?;
     let (prepared, mut timeline) = boot_served_cluster::open(matches, screen)?;
-    let (session, save) = (Session::new(&prepared), shared_options::text(matches, "save"));
-    match session.check(&timeline, &save.clone().unwrap_or_else(|| session.free_name()), lang) {
-        Err(why) if save.is_some() => return Err(fail(screen, &why, Exit::Files)),
-        Err(why) => screen.talk(&why),
+    let (session, save) = (ServedSession::new(&prepared), shared_options::text(matches, "save"));
+    match session.check(&timeline, &save.clone().unwrap_or_else(|| session.unused_name()), lang) {
+        Err(error) if save.is_some() => return Err(fail(screen, &error, CliExit::Io)),
+        Err(error) => screen.info(&error),
         Ok(()) => {}
     }
-    prepared.remarks.iter().for_each(|remark| screen.talk(remark));
+    prepared.remarks.iter().for_each(|remark| screen.info(remark));
     boot_served_cluster::boot(&mut timeline);
 
     let speed = matches.get_one::<Speed>("speed").copied().unwrap_or(Speed::Times(1));
-    let clock = Clock::new(speed, matches.get_flag("paused"));
+    let clock = PacingClock::new(speed, matches.get_flag("paused"));
     let port = matches.get_one::<u16>("port").copied().unwrap_or(0);
-    let (mut serving, config) = Serving::start(port, &timeline, clock, session).map_err(|why| {
-        let args = [("port", port.to_string()), ("reason", reason(&why, lang))];
-        fail(screen, &Serve::CannotListen.fill(lang, &args), Exit::Files)
-    })?;
-    let is_asked_to_end = catch_signals();
+    let (mut server, config) =
+        TimelineServer::start(port, &timeline, clock, session).map_err(|error| {
+            let args = [("port", port.to_string()), ("reason", describe_io_error(&error, lang))];
+            fail(screen, &Serve::CannotListen.fill(lang, &args), CliExit::Io)
+        })?;
+    let shutdown = catch_signals();
     kubeconfig_location::write(&path, &config, lang)
-        .map_err(|why| fail(screen, &why, Exit::Files))?;
+        .map_err(|error| fail(screen, &error, CliExit::Io))?;
     let json = matches.get_flag("json");
-    announce(&config, &path, json, screen);
+    print_connection_info(&config, &path, json, screen);
 
-    while !is_asked_to_end.load(Ordering::SeqCst) {
-        serving.wait();
-        serving.clock.play(&mut timeline);
-        serving.pump(&mut timeline);
+    while !shutdown.load(Ordering::SeqCst) {
+        server.wait();
+        server.clock.tick(&mut timeline);
+        server.poll(&mut timeline);
     }
-    let exit = close(&serving.into_session(), &timeline, save, screen);
+    let exit = save_on_exit(&server.into_session(), &timeline, save, screen);
     // The program ends now; freeing a large cluster piece by piece would take seconds.
     std::mem::forget(timeline);
     Ok(exit)
 }
 
-fn announce(config: &Kubeconfig, path: &Path, json: bool, screen: &mut Screen) {
+fn print_connection_info(config: &Kubeconfig, path: &Path, json: bool, screen: &mut CliScreen) {
     if json {
         let contexts: Vec<&String> = config.users.iter().map(|(user, _)| user).collect();
         let ready = json!({
@@ -104,32 +108,32 @@ fn announce(config: &Kubeconfig, path: &Path, json: bool, screen: &mut Screen) {
         });
         screen.line(&ready.to_string());
     } else {
-        screen.talk(&Serve::Ready.fill(screen.lang, &[("server", &config.server)]));
-        kubeconfig_location::lines_to_paste(path).iter().for_each(|line| screen.line(line));
-        screen.talk(Serve::Hints.text(screen.lang));
+        screen.info(&Serve::Ready.fill(screen.lang, &[("server", &config.server)]));
+        kubeconfig_location::export_commands(path).iter().for_each(|line| screen.line(line));
+        screen.info(Serve::Hints.text(screen.lang));
     }
     screen.flush();
 }
 
-/// Saves the session if that was asked for or anything was written, and reports it on stderr.
-fn close(
-    session: &Session,
+/// Saves the session if `--save` was given or anything changed, and reports it on stderr.
+fn save_on_exit(
+    session: &ServedSession,
     timeline: &Timeline,
     save: Option<String>,
-    screen: &mut Screen,
-) -> Exit {
+    screen: &mut CliScreen,
+) -> CliExit {
     if save.is_none() && !session.is_changed(timeline) {
-        return Exit::Fine;
+        return CliExit::Success;
     }
-    let (lang, mut exit) = (screen.lang, Exit::Fine);
-    // When the named file cannot be written after all, the session still goes to the default place.
-    for file in save.into_iter().chain([session.free_name()]) {
+    let (lang, mut exit) = (screen.lang, CliExit::Success);
+    // If the requested file cannot be written, fall back to the default location.
+    for file in save.into_iter().chain([session.unused_name()]) {
         match session.save(timeline, &file, lang) {
             Ok(saved) => {
-                saved.iter().for_each(|saved| screen.talk(&saved.text(lang)));
+                saved.iter().for_each(|saved| screen.info(&saved.text(lang)));
                 break;
             }
-            Err(why) => exit = fail(screen, &why, Exit::Files),
+            Err(error) => exit = fail(screen, &error, CliExit::Io),
         }
     }
     exit

@@ -10,15 +10,15 @@ use crate::texts::diagnostics::component_flags::Origin;
 use crate::texts::settings_command::Listing;
 use crate::texts::{Key as _, Lang};
 
-use super::Verb;
-use crate::cli::clap_command_tree::{flag, positional, sub};
-use crate::cli::exit_codes::Exit;
-use crate::cli::output::console::{Paint, Screen};
+use super::SubcommandSpec;
+use crate::cli::clap_command_tree::{flag, positional, subcommand};
+use crate::cli::exit_codes::CliExit;
+use crate::cli::output::console::{CliScreen, Paint};
 use crate::cli::shared_options;
 
-pub(super) const VERB: Verb = Verb { name: "settings", alias: "ayarlar", define, run };
+pub(super) const VERB: SubcommandSpec =
+    SubcommandSpec { name: "settings", alias: "ayarlar", define, run };
 
-/// The arguments of `settings`.
 struct SettingsArgs {
     /// Part of a name.
     filter: Option<String>,
@@ -26,52 +26,55 @@ struct SettingsArgs {
 }
 
 fn define(lang: Lang, names: (&'static str, &'static str)) -> clap::Command {
-    sub(lang, names, Listing::About, "[SÜZGEÇ]")
+    subcommand(lang, names, Listing::About, "[SÜZGEÇ]")
         .arg(positional(lang, "filter", "SÜZGEÇ", Listing::Filter))
         .arg(flag(lang, "json", None, Help::Json))
 }
 
-fn run(matches: &ArgMatches, screen: &mut Screen) -> Exit {
+fn run(matches: &ArgMatches, screen: &mut CliScreen) -> CliExit {
     let filter = shared_options::text(matches, "filter");
-    settings(&SettingsArgs { filter, json: matches.get_flag("json") }, screen)
+    list_settings(&SettingsArgs { filter, json: matches.get_flag("json") }, screen)
 }
 
-/// Lists what matches the filter. Without a filter, only JSON has the many names that are not simulated.
-fn settings(wishes: &SettingsArgs, screen: &mut Screen) -> Exit {
-    let filter = wishes.filter.as_deref().unwrap_or_default();
+/// Lists the settings that match the filter. Without a filter, the many unsimulated settings appear only in
+/// JSON.
+fn list_settings(args: &SettingsArgs, screen: &mut CliScreen) -> CliExit {
+    let filter = args.filter.as_deref().unwrap_or_default();
     let simulated = printed_catalog::simulated(filter);
-    let with_others = wishes.json || wishes.filter.is_some();
+    let with_others = args.json || args.filter.is_some();
     let others = if with_others { printed_catalog::not_simulated(filter) } else { Vec::new() };
-    if wishes.json {
+    if args.json {
         screen.line(&as_json(&simulated, &others).to_string());
     } else if simulated.is_empty() && others.is_empty() {
-        nothing(filter, screen);
+        print_no_matches(filter, screen);
     } else {
-        for component in simulated.chunk_by(|one, next| one.component == next.component) {
-            table(component, screen);
+        for component in simulated.chunk_by(|prev, next| prev.component == next.component) {
+            print_table(component, screen);
         }
-        not_simulated(&others, screen);
-        let own =
-            simulated.iter().filter(|one| printed_catalog::origin(one) == Origin::Prova).count();
+        print_not_simulated(&others, screen);
+        let prova_only = simulated
+            .iter()
+            .filter(|setting| printed_catalog::origin(setting) == Origin::Prova)
+            .count();
         let args = [
             ("count", simulated.len().to_string()),
-            ("own", own.to_string()),
+            ("own", prova_only.to_string()),
             ("version", printed_catalog::version()),
         ];
         screen.line(&Listing::Summary.fill(screen.lang, &args));
     }
-    Exit::Fine
+    CliExit::Success
 }
 
 fn as_json(simulated: &[Setting], others: &[RealName]) -> Value {
-    let setting = |one: &Setting| {
+    let setting = |setting: &Setting| {
         json!({
-            "component": one.component, "name": one.flag, "default": printed_catalog::default(one),
-            "kind": printed_catalog::origin_id(printed_catalog::origin(one)), "source": one.source,
-            "aliases": aliases(one),
+            "component": setting.component, "name": setting.flag, "default": printed_catalog::default(setting),
+            "kind": printed_catalog::origin_id(printed_catalog::origin(setting)), "source": setting.source,
+            "aliases": aliases(setting),
         })
     };
-    let other = |one: &RealName| json!({"component": one.component, "name": one.name, "kind": printed_catalog::origin_id(one.origin)});
+    let other = |flag: &RealName| json!({"component": flag.component, "name": flag.name, "kind": printed_catalog::origin_id(flag.origin)});
     json!({
         "schema": "prova.settings/1", "kubernetes": printed_catalog::version(),
         "settings": simulated.iter().map(setting).collect::<Vec<_>>(),
@@ -93,55 +96,55 @@ fn cells(setting: &Setting, lang: Lang) -> [String; 4] {
     ]
 }
 
-/// The settings of one component.
-fn table(settings: &[Setting], screen: &mut Screen) {
+/// Prints the settings of one component.
+fn print_table(settings: &[Setting], screen: &mut CliScreen) {
     let Some(first) = settings.first() else { return };
     let lang = screen.lang;
     let head = [Listing::Name, Listing::Default, Listing::Kind, Listing::Source];
-    let head = head.map(|word| word.text(lang).to_owned());
-    let rows: Vec<[String; 4]> = settings.iter().map(|one| cells(one, lang)).collect();
+    let head = head.map(|label| label.text(lang).to_owned());
+    let rows: Vec<[String; 4]> = settings.iter().map(|setting| cells(setting, lang)).collect();
     let [names, defaults, kinds] = [0, 1, 2].map(|column| {
         rows.iter().chain([&head]).map(|row| row[column].chars().count()).max().unwrap_or(0)
     });
     let line = |[name, default, kind, source]: &[String; 4]| {
         format!("  {name:names$}  {default:defaults$}  {kind:kinds$}  {source}")
     };
-    screen.line(&screen.painted(first.component, Paint::Bold));
-    screen.line(&screen.painted(&line(&head), Paint::Dim));
+    screen.line(&screen.styled(first.component, Paint::Bold));
+    screen.line(&screen.styled(&line(&head), Paint::Dim));
     for (setting, row) in settings.iter().zip(&rows) {
         screen.line(&line(row));
         let aliases = aliases(setting);
         if !aliases.is_empty() {
             let also = Listing::Also.fill(lang, &[("names", aliases.join(", "))]);
-            screen.line(&format!("    {}", screen.painted(&also, Paint::Dim)));
+            screen.line(&format!("    {}", screen.styled(&also, Paint::Dim)));
         }
     }
     screen.line("");
 }
 
-fn not_simulated(names: &[RealName], screen: &mut Screen) {
+fn print_not_simulated(names: &[RealName], screen: &mut CliScreen) {
     if names.is_empty() {
         return;
     }
-    screen.line(&screen.painted(Listing::NotSimulated.text(screen.lang), Paint::Bold));
-    let is_alike = |one: &RealName, next: &RealName| {
-        (one.component, one.origin) == (next.component, next.origin)
+    screen.line(&screen.styled(Listing::NotSimulated.text(screen.lang), Paint::Bold));
+    let same_group = |prev: &RealName, next: &RealName| {
+        (prev.component, prev.origin) == (next.component, next.origin)
     };
-    for group in names.chunk_by(is_alike) {
+    for group in names.chunk_by(same_group) {
         let Some(first) = group.first() else { continue };
-        let all: Vec<&str> = group.iter().map(|one| one.name).collect();
+        let names: Vec<&str> = group.iter().map(|flag| flag.name).collect();
         let kind = first.origin.text(screen.lang);
-        let text = format!("{} ({kind}): {}", first.component, all.join(", "));
-        screen.wrapped("  ", &text, Paint::Plain, 4);
+        let text = format!("{} ({kind}): {}", first.component, names.join(", "));
+        screen.write_wrapped("  ", &text, Paint::Plain, 4);
     }
     screen.line("");
 }
 
-fn nothing(filter: &str, screen: &mut Screen) {
+fn print_no_matches(filter: &str, screen: &mut CliScreen) {
     screen.line(&Listing::Nothing.fill(screen.lang, &[("filter", filter)]));
-    if let Err(SettingError::Unknown(near)) = find(filter)
-        && !near.is_empty()
+    if let Err(SettingError::Unknown(similar)) = find(filter)
+        && !similar.is_empty()
     {
-        screen.line(&Talk::DidYouMean.fill(screen.lang, &[("names", near.join(", "))]));
+        screen.line(&Talk::DidYouMean.fill(screen.lang, &[("names", similar.join(", "))]));
     }
 }

@@ -1,4 +1,4 @@
-//! `prova storm`: plays random plans until one violates a property, and shrinks that one.
+//! `prova storm`: runs random plans until one violates a property, then shrinks it.
 
 mod report;
 mod workers;
@@ -16,27 +16,29 @@ use crate::texts::cli::{Help, Talk};
 use crate::texts::storm::Storms;
 use crate::texts::{Key as _, Lang};
 
-use super::Verb;
-use crate::cli::clap_command_tree::{flag, number, option, positional, sub};
-use crate::cli::exit_codes::Exit;
-use crate::cli::output::console::Screen;
+use super::SubcommandSpec;
+use crate::cli::clap_command_tree::{flag, number, option, positional, subcommand};
+use crate::cli::exit_codes::CliExit;
+use crate::cli::output::console::CliScreen;
 use crate::cli::output::{atomic_write, io_error_messages};
-use crate::cli::shards::{self, Job, Mode};
+use crate::cli::shards::{self, ShardMode, ShardedJob};
 use crate::cli::{number_format, shared_options};
-use report::{Found, Summary};
+use report::{ShrunkViolation, StormSummary};
 
 use crate::cli::bug_option;
-pub(in crate::cli) use workers::how_to_repeat;
+pub(in crate::cli) use workers::reproduction_hint;
 
-pub(super) const VERB: Verb = Verb { name: "storm", alias: "firtina", define, run };
+pub(super) const VERB: SubcommandSpec =
+    SubcommandSpec { name: "storm", alias: "firtina", define, run };
 
-const RUNS: u64 = 100;
+const DEFAULT_RUNS: u64 = 100;
 /// The longest `--time`.
-const TIME_MAX: Span = Span::mins(30);
+const MAX_TIME: Span = Span::mins(30);
 
-/// What decides the runs of a storm, besides their seeds.
+/// The parameters that, with the seeds, determine a storm's runs.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-struct Description {
+#[serde(rename = "Description")]
+struct StormParameters {
     kind: String,
     time_ms: u64,
     bugs: Vec<String>,
@@ -50,100 +52,112 @@ fn define(lang: Lang, names: (&'static str, &'static str)) -> clap::Command {
     let help = format!("{}: {}", Storms::KindHelp.text(lang), kind_names());
     let kind = positional(lang, "kind", "AD", Storms::KindHelp).help(help);
     let bug = shared_options::override_args(lang).into_iter().filter(|arg| arg.get_id() == "bug");
-    let of_job = [
+    let job_args = [
         number(lang, ("runs", "kosu"), Storms::RunsHelp),
         number(lang, ("seed", "tohum"), Storms::SeedHelp),
         option(lang, ("time", "sure"), "60s", Storms::TimeHelp),
     ];
-    sub(lang, names, Storms::About, "AD")
+    subcommand(lang, names, Storms::About, "AD")
         .arg(kind)
-        .args(of_job.into_iter().chain(bug))
+        .args(job_args.into_iter().chain(bug))
         .arg(option(lang, ("out", "cikti"), "KLASÖR", Storms::OutHelp))
         .args(shards::args(lang))
         .arg(number(lang, ("threads", "iplik"), Help::Threads))
         .arg(flag(lang, "json", None, Help::Json).conflicts_with("shard"))
 }
 
-fn run(matches: &ArgMatches, screen: &mut Screen) -> Exit {
-    play_and_report(matches, screen).unwrap_or_else(|exit| exit)
+fn run(matches: &ArgMatches, screen: &mut CliScreen) -> CliExit {
+    run_and_report(matches, screen).unwrap_or_else(|exit| exit)
 }
 
-fn play_and_report(matches: &ArgMatches, screen: &mut Screen) -> Result<Exit, Exit> {
-    let asked = job(matches, screen.lang).map_err(|text| refuse(&text, Exit::Usage, screen))?;
+fn run_and_report(matches: &ArgMatches, screen: &mut CliScreen) -> Result<CliExit, CliExit> {
+    let requested = parse_job(matches, screen.lang)
+        .map_err(|text| report_error(&text, CliExit::Usage, screen))?;
     let threads = shared_options::integer(matches, "threads");
-    let play = |job: &Job<Description>, seeds: RangeInclusive<u64>, screen: &mut Screen| {
-        let storm = job.description.storm(screen)?;
-        let played = workers::play(&storm, &job.description, (seeds, threads), screen);
-        played.map_err(|reason| {
-            refuse(
-                &Talk::CannotBuild.fill(screen.lang, &[("reason", reason)]),
-                Exit::Invalid,
-                screen,
-            )
-        })
-    };
-    let (job, results): (_, Vec<Option<Played>>) = match (shards::mode(matches, screen)?, asked) {
-        (Mode::Merge(folder), asked) => shards::merge(VERB.name, &folder, asked.as_ref(), screen)?,
-        (Mode::Shard(shard, folder), Some(job)) => {
-            let play = |seeds, screen: &mut Screen| play(&job, seeds, screen);
-            return Ok(shards::run(&job, (shard, &folder), screen, play));
+    let run_seeds =
+        |job: &ShardedJob<StormParameters>, seeds: RangeInclusive<u64>, screen: &mut CliScreen| {
+            let storm = job.description.to_storm(screen)?;
+            let results = workers::run_seeds(&storm, &job.description, (seeds, threads), screen);
+            results.map_err(|reason| {
+                report_error(
+                    &Talk::CannotBuild.fill(screen.lang, &[("reason", reason)]),
+                    CliExit::Invalid,
+                    screen,
+                )
+            })
+        };
+    let (job, results): (_, Vec<Option<Played>>) = match (shards::mode(matches, screen)?, requested)
+    {
+        (ShardMode::Merge(folder), requested) => {
+            shards::merge(VERB.name, &folder, requested.as_ref(), screen)?
         }
-        (Mode::Whole, Some(job)) => {
-            let results = play(&job, job.seeds.clone(), screen)?;
+        (ShardMode::JobShard(shard, folder), Some(job)) => {
+            let run_seeds = |seeds, screen: &mut CliScreen| run_seeds(&job, seeds, screen);
+            return Ok(shards::run(&job, (shard, &folder), screen, run_seeds));
+        }
+        (ShardMode::Unsharded, Some(job)) => {
+            let results = run_seeds(&job, job.seeds.clone(), screen)?;
             (job, results)
         }
-        // `job` asks for the kind.
-        (Mode::Shard(..) | Mode::Whole, None) => return Err(Exit::Usage),
+        // `parse_job` has already rejected a missing kind.
+        (ShardMode::JobShard(..) | ShardMode::Unsharded, None) => return Err(CliExit::Usage),
     };
-    let storm = job.description.storm(screen)?;
-    let summary = Summary::of(&job, &storm, results);
+    let storm = job.description.to_storm(screen)?;
+    let summary = StormSummary::new(&job, &storm, results);
     let folder = shared_options::text(matches, "out").unwrap_or_default();
-    let found = summary.violating_seed.map(|seed| shrink(&storm, &job, (seed, &folder), screen));
-    let found = found.transpose()?;
+    let violation =
+        summary.violating_seed.map(|seed| shrink(&storm, &job, (seed, &folder), screen));
+    let violation = violation.transpose()?;
     if matches.get_flag("json") {
-        screen.line(&summary.to_json(found.as_ref(), screen.lang).to_string());
+        screen.line(&summary.to_json(violation.as_ref(), screen.lang).to_string());
     } else {
-        summary.print(found.as_ref(), screen);
+        summary.print(violation.as_ref(), screen);
     }
-    Ok(if found.is_some() { Exit::Failed } else { Exit::Fine })
+    Ok(if violation.is_some() { CliExit::Failed } else { CliExit::Success })
 }
 
-/// The job on the command line; none for `--merge` alone.
-fn job(matches: &ArgMatches, lang: Lang) -> Result<Option<Job<Description>>, String> {
-    let Some(word) = shared_options::text(matches, "kind") else {
-        let describes = ["runs", "seed", "time", "bug"].iter().any(|id| matches.contains_id(id));
-        let is_merge_alone = matches.contains_id("merge") && !describes;
+/// Parses the job from the command line. Returns `None` for `--merge` alone.
+fn parse_job(
+    matches: &ArgMatches,
+    lang: Lang,
+) -> Result<Option<ShardedJob<StormParameters>>, String> {
+    let Some(text) = shared_options::text(matches, "kind") else {
+        let has_job_options =
+            ["runs", "seed", "time", "bug"].iter().any(|id| matches.contains_id(id));
+        let is_merge_alone = matches.contains_id("merge") && !has_job_options;
         let missing = || Storms::NoKind.fill(lang, &[("names", kind_names())]);
         return is_merge_alone.then_some(None).ok_or_else(missing);
     };
-    let unknown = || Storms::BadKind.fill(lang, &[("word", &word), ("names", &kind_names())]);
-    let kind = storm::kind(&word).ok_or_else(unknown)?;
+    let unknown = || Storms::BadKind.fill(lang, &[("word", &text), ("names", &kind_names())]);
+    let kind = storm::kind(&text).ok_or_else(unknown)?;
     let first = shared_options::integer(matches, "seed").unwrap_or(1);
-    let runs = shared_options::integer(matches, "runs").unwrap_or(RUNS);
+    let runs = shared_options::integer(matches, "runs").unwrap_or(DEFAULT_RUNS);
     let last =
         runs.checked_sub(1).filter(|_| runs <= SEEDS).and_then(|more| first.checked_add(more));
-    let most = number_format::count(lang, SEEDS);
-    let last = last.ok_or_else(|| Storms::BadRuns.fill(lang, &[("most", most)]))?;
-    let time = shared_options::text(matches, "time").map_or(Ok(kind.time), |word| {
-        let time = word.parse().ok().filter(|time| (Span::secs(1)..=TIME_MAX).contains(time));
+    let max = number_format::count(lang, SEEDS);
+    let last = last.ok_or_else(|| Storms::BadRuns.fill(lang, &[("most", max)]))?;
+    let time = shared_options::text(matches, "time").map_or(Ok(kind.time), |text| {
+        let time = text.parse().ok().filter(|time| (Span::secs(1)..=MAX_TIME).contains(time));
         time.ok_or_else(|| {
-            Storms::BadTime.fill(lang, &[("word", word), ("most", TIME_MAX.to_string())])
+            Storms::BadTime.fill(lang, &[("word", text), ("most", MAX_TIME.to_string())])
         })
     })?;
     let bugs = shared_options::texts(matches, "bug");
     check_bugs(kind.name, &bugs, lang)?;
-    let description = Description { kind: kind.name.to_owned(), time_ms: time.as_millis(), bugs };
+    let description =
+        StormParameters { kind: kind.name.to_owned(), time_ms: time.as_millis(), bugs };
     let command = description.command(first, runs);
-    Ok(Some(Job { verb: VERB.name, command, seeds: first..=last, description }))
+    Ok(Some(ShardedJob { verb: VERB.name, command, seeds: first..=last, description }))
 }
 
-/// A bug that is named but has no effect would make a clean storm a false pass.
+/// Rejects bugs that would have no effect, because the storm would pass falsely.
 fn check_bugs(kind: &str, bugs: &[String], lang: Lang) -> Result<(), String> {
-    let sets =
-        |name: &str, prefix| bug_option::setting(name).is_some_and(|it| it.starts_with(prefix));
-    let mut of_etcd = bugs.iter().filter(|name| sets(name, "etcd.bug="));
-    if let Some(first) = of_etcd.next()
-        && let Some(second) = of_etcd.find(|name| *name != first)
+    let sets = |name: &str, prefix| {
+        bug_option::setting(name).is_some_and(|setting| setting.starts_with(prefix))
+    };
+    let mut etcd_bugs = bugs.iter().filter(|name| sets(name, "etcd.bug="));
+    if let Some(first) = etcd_bugs.next()
+        && let Some(second) = etcd_bugs.find(|name| *name != first)
     {
         return Err(Storms::TwoBugs.fill(lang, &[("first", first), ("second", second)]));
     }
@@ -153,23 +167,27 @@ fn check_bugs(kind: &str, bugs: &[String], lang: Lang) -> Result<(), String> {
     }
 }
 
-impl Description {
-    /// The command that plays so many runs from a seed on.
+impl StormParameters {
+    /// The command line that executes `runs` runs starting at `seed`.
     fn command(&self, seed: u64, runs: u64) -> String {
         let (kind, time) = (&self.kind, Span::millis(self.time_ms));
-        let is_usual = storm::kind(kind).is_some_and(|own| own.time == time);
-        let time = if is_usual { String::new() } else { format!(" --time {time}") };
+        let is_default = storm::kind(kind).is_some_and(|kind| kind.time == time);
+        let time = if is_default { String::new() } else { format!(" --time {time}") };
         let bugs: String = self.bugs.iter().map(|name| format!(" --bug {name}")).collect();
         format!("prova storm {kind} --seed {seed} --runs {runs}{time}{bugs}")
     }
 
     /// Errors: the exit code, if a folder of shards describes something unknown.
-    fn storm(&self, screen: &mut Screen) -> Result<Storm, Exit> {
+    fn to_storm(&self, screen: &mut CliScreen) -> Result<Storm, CliExit> {
         let bugs: Option<Vec<String>> =
-            self.bugs.iter().map(|own| bug_option::setting(own)).collect();
-        let kind = storm::kind(&self.kind).filter(|_| self.time_ms <= TIME_MAX.as_millis());
+            self.bugs.iter().map(|name| bug_option::setting(name)).collect();
+        let kind = storm::kind(&self.kind).filter(|_| self.time_ms <= MAX_TIME.as_millis());
         let (kind, bugs) = kind.zip(bugs).ok_or_else(|| {
-            refuse(&Storms::Unknown.fill(screen.lang, &[("word", &self.kind)]), Exit::Files, screen)
+            report_error(
+                &Storms::Unknown.fill(screen.lang, &[("word", &self.kind)]),
+                CliExit::Io,
+                screen,
+            )
         })?;
         Ok(Storm { kind, time: Span::millis(self.time_ms), bugs })
     }
@@ -178,33 +196,34 @@ impl Description {
 /// Shrinks the violation of a seed, and writes its scenario into a folder.
 fn shrink(
     storm: &Storm,
-    job: &Job<Description>,
+    job: &ShardedJob<StormParameters>,
     (seed, folder): (u64, &str),
-    screen: &mut Screen,
-) -> Result<Found, Exit> {
+    screen: &mut CliScreen,
+) -> Result<ShrunkViolation, CliExit> {
     let (lang, command) = (screen.lang, job.description.command(seed, 1));
     let Some(example) = workers::shrink(storm, (seed, &command), screen) else {
         let text = Storms::NotRepeated.fill(lang, &[("seed", seed.to_string())]);
-        return Err(refuse(&text, Exit::Differs, screen));
+        return Err(report_error(&text, CliExit::Mismatch, screen));
     };
     let text = example.scenario(&command, lang);
-    let path = free_name(Path::new(folder), &format!("storm-{}-{seed}", storm.kind.name), &text);
+    let path = unused_path(Path::new(folder), &format!("storm-{}-{seed}", storm.kind.name), &text);
     let file = path.display().to_string();
-    if let Err(why) = atomic_write::replace(&path, text.as_bytes()) {
-        let args = [("file", file), ("reason", io_error_messages::reason(&why, lang))];
+    if let Err(error) = atomic_write::replace(&path, text.as_bytes()) {
+        let args = [("file", file), ("reason", io_error_messages::describe_io_error(&error, lang))];
         let repeat = Storms::Repeat.fill(lang, &[("command", command)]);
         let text = format!("{}\n  {repeat}", Storms::CannotWrite.fill(lang, &args));
-        return Err(refuse(&text, Exit::Files, screen));
+        return Err(report_error(&text, CliExit::Io, screen));
     }
-    Ok(Found { seed, example, file })
+    Ok(ShrunkViolation { seed, example, file })
 }
 
-/// `stem.ron`, or `stem-2.ron` and so on where that holds another text: its owner may have edited it.
-fn free_name(folder: &Path, stem: &str, text: &str) -> PathBuf {
+/// Returns `stem.ron`, or `stem-2.ron` and so on if that file has different content, which the user may have
+/// edited.
+fn unused_path(folder: &Path, stem: &str, text: &str) -> PathBuf {
     let mut path = folder.join(format!("{stem}.ron"));
     for number in 2_u64.. {
         let is_same =
-            path.is_file() && std::fs::read(&path).is_ok_and(|own| own == text.as_bytes());
+            path.is_file() && std::fs::read(&path).is_ok_and(|bytes| bytes == text.as_bytes());
         if is_same || !atomic_write::is_taken(&path) {
             break;
         }
@@ -213,7 +232,7 @@ fn free_name(folder: &Path, stem: &str, text: &str) -> PathBuf {
     path
 }
 
-fn refuse(text: &str, exit: Exit, screen: &mut Screen) -> Exit {
-    screen.complain(&format!("{}: {text}", Talk::Error.text(screen.lang)));
+fn report_error(text: &str, exit: CliExit, screen: &mut CliScreen) -> CliExit {
+    screen.error(&format!("{}: {text}", Talk::Error.text(screen.lang)));
     exit
 }

@@ -8,59 +8,63 @@ use crate::texts::cli::Talk;
 use crate::texts::escaping::shell_word;
 use crate::texts::minor_commands::Commands;
 
-use crate::cli::exit_codes::Exit;
+use crate::cli::exit_codes::CliExit;
 use crate::cli::input_sources::built_in_names;
-use crate::cli::output::console::{OutputOptions, Screen, whisper};
+use crate::cli::output::console::{CliScreen, OutputOptions, print_stderr};
 
-/// Shows what clap wants to say: help on stdout, a complaint on stderr.
-pub(in crate::cli) fn complain(error: &clap::Error, words: &[String], lang: Lang) -> Exit {
+/// Prints clap's help to stdout, or its error to stderr.
+pub(in crate::cli) fn report_clap_error(
+    error: &clap::Error,
+    args: &[String],
+    lang: Lang,
+) -> CliExit {
     if matches!(error.kind(), ErrorKind::DisplayHelp | ErrorKind::DisplayVersion) {
-        let mut screen = Screen::new(lang, OutputOptions::default());
+        let mut screen = CliScreen::new(lang, OutputOptions::default());
         screen.write(&error.to_string());
-        return screen.finish(Exit::Fine);
+        return screen.finish(CliExit::Success);
     }
-    let mut lines = vec![format!("{}: {}", Talk::Error.text(lang), sentence(error, lang))];
-    match apply_hint(error, words, lang) {
+    let mut lines = vec![format!("{}: {}", Talk::Error.text(lang), error_message(error, lang))];
+    match apply_hint(error, args, lang) {
         Some(hint) => lines.push(format!("  {hint}")),
         None => lines.extend(hints(error, lang)),
     }
-    let command = command(words).map(|name| format!("{name} ")).unwrap_or_default();
+    let command = find_subcommand(args).map(|name| format!("{name} ")).unwrap_or_default();
     lines.push(format!("  {}", Talk::SeeHelp.fill(lang, &[("command", command)])));
-    whisper(&lines.join("\n"));
-    Exit::Usage
+    print_stderr(&lines.join("\n"));
+    CliExit::Usage
 }
 
-/// The command that was meant, if it is one.
-fn command(words: &[String]) -> Option<&String> {
-    let known = |word: &&String| {
-        let tree = crate::cli::commands::tree(Lang::Tr);
+/// The first argument that is a subcommand, if any.
+fn find_subcommand(args: &[String]) -> Option<&String> {
+    let is_subcommand = |arg: &&String| {
+        let tree = crate::cli::commands::command_tree(Lang::Tr);
         tree.get_subcommands().any(|sub| {
-            sub.get_name() == word.as_str() || sub.get_all_aliases().any(|a| a == word.as_str())
+            sub.get_name() == arg.as_str() || sub.get_all_aliases().any(|a| a == arg.as_str())
         })
     };
-    words.iter().skip(1).find(known)
+    args.iter().skip(1).find(is_subcommand)
 }
 
 #[expect(
     clippy::wildcard_enum_match_arm,
     reason = "clap may add kinds at any time; those without words of their own get the general one"
 )]
-fn sentence(error: &clap::Error, lang: Lang) -> String {
-    let of = |kind: ContextKind| one(error, kind).unwrap_or_default();
-    let (option, word) = (of(ContextKind::InvalidArg), of(ContextKind::InvalidValue));
+fn error_message(error: &clap::Error, lang: Lang) -> String {
+    let context = |kind: ContextKind| context_text(error, kind).unwrap_or_default();
+    let (option, value) = (context(ContextKind::InvalidArg), context(ContextKind::InvalidValue));
     match error.kind() {
         ErrorKind::UnknownArgument => Talk::UnknownArgument.fill(lang, &[("word", option)]),
         ErrorKind::InvalidSubcommand => {
-            Talk::UnknownCommand.fill(lang, &[("word", of(ContextKind::InvalidSubcommand))])
+            Talk::UnknownCommand.fill(lang, &[("word", context(ContextKind::InvalidSubcommand))])
         }
-        ErrorKind::InvalidValue | ErrorKind::ValueValidation if !word.is_empty() => {
-            Talk::BadValue.fill(lang, &[("option", option), ("word", word)])
+        ErrorKind::InvalidValue | ErrorKind::ValueValidation if !value.is_empty() => {
+            Talk::BadValue.fill(lang, &[("option", option), ("word", value)])
         }
         ErrorKind::MissingRequiredArgument | ErrorKind::InvalidValue => {
             Talk::Missing.fill(lang, &[("word", option)])
         }
         ErrorKind::ArgumentConflict => {
-            let other = of(ContextKind::PriorArg);
+            let other = context(ContextKind::PriorArg);
             if other == option {
                 return Talk::Twice.fill(lang, &[("option", option)]);
             }
@@ -72,20 +76,20 @@ fn sentence(error: &clap::Error, lang: Lang) -> String {
     }
 }
 
-/// The `run` command for what was typed as for kubectl: `prova apply -f x.yaml`, `prova run -f x.yaml`.
-fn apply_hint(error: &clap::Error, words: &[String], lang: Lang) -> Option<String> {
-    let verb = one(error, ContextKind::InvalidSubcommand);
-    let option = one(error, ContextKind::InvalidArg);
+/// Suggests `prova run` for kubectl-style input such as `prova apply -f x.yaml` or `prova run -f x.yaml`.
+fn apply_hint(error: &clap::Error, args: &[String], lang: Lang) -> Option<String> {
+    let verb = context_text(error, ContextKind::InvalidSubcommand);
+    let option = context_text(error, ContextKind::InvalidArg);
     let is_apply = matches!(verb.as_deref(), Some("apply" | "create" | "kubectl"));
-    let is_run = command(words).is_none_or(|name| name == "run" || name == "calistir");
+    let is_run = find_subcommand(args).is_none_or(|name| name == "run" || name == "calistir");
     if !(is_apply || (is_run && matches!(option.as_deref(), Some("-f" | "--filename")))) {
         return None;
     }
     let mut files = Vec::new();
-    for (place, word) in words.iter().enumerate() {
-        let next = words.get(place + 1).map(String::as_str);
+    for (index, arg) in args.iter().enumerate() {
+        let next = args.get(index + 1).map(String::as_str);
         let (name, value) =
-            word.split_once('=').map_or((word.as_str(), next), |(name, value)| (name, Some(value)));
+            arg.split_once('=').map_or((arg.as_str(), next), |(name, value)| (name, Some(value)));
         match (name, value) {
             ("-f" | "--filename", Some(file)) => files.push(shell_word(file)),
             ("-k" | "--kustomize", Some(folder)) => {
@@ -98,62 +102,65 @@ fn apply_hint(error: &clap::Error, words: &[String], lang: Lang) -> Option<Strin
     Some(Commands::ApplyHint.fill(lang, &[("files", files)]))
 }
 
-/// Words that were perhaps meant, and the command for a file that stands alone.
+/// Suggests similar arguments, and `prova run` for a file given without a subcommand.
 fn hints(error: &clap::Error, lang: Lang) -> Vec<String> {
     let mut hints = Vec::new();
-    let near =
+    let kinds =
         [ContextKind::SuggestedArg, ContextKind::SuggestedSubcommand, ContextKind::SuggestedValue];
-    let names: Vec<String> = near.into_iter().flat_map(|kind| all(error, kind)).collect();
-    let names = if lang == Lang::En { in_english(names) } else { names };
-    if matches!(one(error, ContextKind::InvalidArg).as_deref(), Some("-o" | "--output")) {
+    let names: Vec<String> =
+        kinds.into_iter().flat_map(|kind| context_values(error, kind)).collect();
+    let names = if lang == Lang::En { english_suggestions(names) } else { names };
+    if matches!(context_text(error, ContextKind::InvalidArg).as_deref(), Some("-o" | "--output")) {
         hints.push(format!("  {}", Commands::OutputHint.text(lang)));
     } else if !names.is_empty() {
         let line = Talk::DidYouMean.fill(lang, &[("names", names.join(", "))]);
         hints.push(format!("  {line}"));
     }
-    if let Some(word) = one(error, ContextKind::InvalidSubcommand)
-        && (built_in_names().any(|name| name == word)
-            || word.contains('.')
-            || word.contains(std::path::is_separator)
-            || std::path::Path::new(&word).exists())
+    if let Some(arg) = context_text(error, ContextKind::InvalidSubcommand)
+        && (built_in_names().any(|name| name == arg)
+            || arg.contains('.')
+            || arg.contains(std::path::is_separator)
+            || std::path::Path::new(&arg).exists())
     {
-        hints.push(format!("  {}", Talk::RunFile.fill(lang, &[("word", word)])));
+        hints.push(format!("  {}", Talk::RunFile.fill(lang, &[("word", arg)])));
     }
     hints
 }
 
-/// Suggestions without the Turkish aliases. Where only those came close, their English names.
-fn in_english(names: Vec<String>) -> Vec<String> {
-    let tree = crate::cli::commands::tree(Lang::En);
-    let english = |word: &String| {
-        let Some(long) = word.strip_prefix("--") else {
+/// Removes Turkish aliases from suggestions. If only aliases match, returns their English names.
+fn english_suggestions(names: Vec<String>) -> Vec<String> {
+    let tree = crate::cli::commands::command_tree(Lang::En);
+    let english = |arg: &String| {
+        let Some(long) = arg.strip_prefix("--") else {
             let mut commands = tree.get_subcommands();
-            let command = commands.find(|it| it.get_all_aliases().any(|alias| alias == word))?;
+            let command =
+                commands.find(|command| command.get_all_aliases().any(|alias| alias == arg))?;
             return Some(command.get_name().to_owned());
         };
         let commands = std::iter::once(&tree).chain(tree.get_subcommands());
         let mut options = commands.flat_map(clap::Command::get_arguments);
-        let option =
-            options.find(|it| it.get_all_aliases().is_some_and(|all| all.contains(&long)))?;
+        let option = options.find(|option| {
+            option.get_all_aliases().is_some_and(|aliases| aliases.contains(&long))
+        })?;
         Some(format!("--{}", option.get_long()?))
     };
-    let (mut own, aliases): (Vec<String>, Vec<String>) =
-        names.into_iter().partition(|word| english(word).is_none_or(|name| name == *word));
-    if own.is_empty() {
-        own.extend(aliases.iter().filter_map(english));
+    let (mut result, aliases): (Vec<String>, Vec<String>) =
+        names.into_iter().partition(|arg| english(arg).is_none_or(|name| name == *arg));
+    if result.is_empty() {
+        result.extend(aliases.iter().filter_map(english));
     }
-    own
+    result
 }
 
-fn one(error: &clap::Error, kind: ContextKind) -> Option<String> {
-    let words = all(error, kind);
-    (!words.is_empty()).then(|| words.join(", "))
+fn context_text(error: &clap::Error, kind: ContextKind) -> Option<String> {
+    let values = context_values(error, kind);
+    (!values.is_empty()).then(|| values.join(", "))
 }
 
-fn all(error: &clap::Error, kind: ContextKind) -> Vec<String> {
+fn context_values(error: &clap::Error, kind: ContextKind) -> Vec<String> {
     match error.get(kind) {
-        Some(ContextValue::String(word)) => vec![word.clone()],
-        Some(ContextValue::Strings(words)) => words.clone(),
+        Some(ContextValue::String(arg)) => vec![arg.clone()],
+        Some(ContextValue::Strings(values)) => values.clone(),
         _ => Vec::new(),
     }
 }

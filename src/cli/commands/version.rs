@@ -5,18 +5,19 @@ use clap::ArgMatches;
 use crate::texts::Lang;
 use crate::texts::minor_commands::Commands;
 
-use super::{Verb, tree};
-use crate::cli::clap_command_tree::sub;
-use crate::cli::exit_codes::Exit;
-use crate::cli::output::console::Screen;
+use super::{SubcommandSpec, command_tree};
+use crate::cli::clap_command_tree::subcommand;
+use crate::cli::exit_codes::CliExit;
+use crate::cli::output::console::CliScreen;
 
-pub(super) const VERB: Verb = Verb { name: "version", alias: "surum", define, run };
+pub(super) const VERB: SubcommandSpec =
+    SubcommandSpec { name: "version", alias: "surum", define, run };
 
 fn define(lang: Lang, names: (&'static str, &'static str)) -> clap::Command {
-    sub(lang, names, Commands::Version, "")
+    subcommand(lang, names, Commands::Version, "")
 }
 
-fn run(_: &ArgMatches, screen: &mut Screen) -> Exit {
-    screen.write(&tree(screen.lang).render_version());
-    Exit::Fine
+fn run(_: &ArgMatches, screen: &mut CliScreen) -> CliExit {
+    screen.write(&command_tree(screen.lang).render_version());
+    CliExit::Success
 }

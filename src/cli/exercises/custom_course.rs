@@ -8,51 +8,60 @@ use crate::texts::Key as _;
 use crate::texts::cli::Talk;
 use crate::texts::course::Course;
 
-use crate::cli::exit_codes::Exit;
-use crate::cli::output::console::Screen;
+use crate::cli::exit_codes::CliExit;
+use crate::cli::output::console::CliScreen;
 use crate::cli::output::file_error;
-use crate::cli::output::file_error::Trouble;
+use crate::cli::output::file_error::FileAccessError;
 
-/// What a course is written in; pictures and whatever else lies there are left alone.
-const ENDINGS: [&str; 7] = ["sh", "ron", "md", "yaml", "yml", "json", "rs"];
+/// The extensions of course files. Other files, such as images, are ignored.
+const EXTENSIONS: [&str; 7] = ["sh", "ron", "md", "yaml", "yml", "json", "rs"];
 
-/// Puts the texts of a folder on the shelf.
+/// Loads a course directory in addition to the embedded assets.
 ///
-/// Errors: a file cannot be read, or there is no course; after the complaint.
-pub(in crate::cli) fn open(folder: &str, screen: &mut Screen) -> Result<(), Exit> {
+/// Errors: the exit code, after reporting an unreadable file or an empty course.
+pub(in crate::cli) fn open(folder: &str, screen: &mut CliScreen) -> Result<(), CliExit> {
     let mut texts = OrderedMap::new();
-    for place in embedded_assets::PLACES {
-        if Path::new(folder).join(place).is_dir() {
-            gather(Path::new(folder), place, &mut texts).map_err(|it| it.told(screen))?;
+    for dir in embedded_assets::PLACES {
+        if Path::new(folder).join(dir).is_dir() {
+            read_dir_recursive(Path::new(folder), dir, &mut texts)
+                .map_err(|error| error.report(screen))?;
         }
     }
     if texts.is_empty() {
         let args = [("folder", folder.to_owned()), ("places", embedded_assets::PLACES.join(", "))];
         let text = Course::NoCourse.fill(screen.lang, &args);
-        screen.complain(&format!("{}: {text}", Talk::Error.text(screen.lang)));
-        return Err(Exit::Files);
+        screen.error(&format!("{}: {text}", Talk::Error.text(screen.lang)));
+        return Err(CliExit::Io);
     }
     embedded_assets::add_own(texts);
     Ok(())
 }
 
-/// The texts in and below `place`, which ends with a slash, by their paths in the course.
-fn gather(root: &Path, place: &str, texts: &mut OrderedMap<String, String>) -> Result<(), Trouble> {
-    let trouble = |path: &Path, why| file_error::unreadable(&path.display().to_string(), why);
-    let folder = root.join(place);
-    for entry in std::fs::read_dir(&folder).map_err(|why| trouble(&folder, why))? {
-        let entry = entry.map_err(|why| trouble(&folder, why))?;
-        let (path, own) = (entry.path(), entry.file_name().to_string_lossy().into_owned());
+/// Reads the files under `dir`, which ends with a slash, keyed by their paths in the course.
+fn read_dir_recursive(
+    root: &Path,
+    dir: &str,
+    texts: &mut OrderedMap<String, String>,
+) -> Result<(), FileAccessError> {
+    let read_error =
+        |path: &Path, error| file_error::read_error(&path.display().to_string(), error);
+    let folder = root.join(dir);
+    for entry in std::fs::read_dir(&folder).map_err(|error| read_error(&folder, error))? {
+        let entry = entry.map_err(|error| read_error(&folder, error))?;
+        let (path, name) = (entry.path(), entry.file_name().to_string_lossy().into_owned());
         // Editors keep their locks and copies under names that begin with a dot.
-        if own.starts_with('.') {
+        if name.starts_with('.') {
             continue;
         }
         if entry.file_type().is_ok_and(|kind| kind.is_dir()) {
-            gather(root, &format!("{place}{own}/"), texts)?;
-        } else if path.extension().is_some_and(|own| ENDINGS.iter().any(|ending| own == *ending)) {
-            let text =
-                crate::cli::read_text_file::read(&path).map_err(|why| trouble(&path, why))?;
-            texts.insert(format!("{place}{own}"), text);
+            read_dir_recursive(root, &format!("{dir}{name}/"), texts)?;
+        } else if path
+            .extension()
+            .is_some_and(|ext| EXTENSIONS.iter().any(|allowed| ext == *allowed))
+        {
+            let text = crate::cli::read_text_file::read(&path)
+                .map_err(|error| read_error(&path, error))?;
+            texts.insert(format!("{dir}{name}"), text);
         }
     }
     Ok(())

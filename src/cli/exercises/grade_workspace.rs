@@ -1,8 +1,8 @@
 //! `prova learn --once --json`: grades the files in a learner's workspace.
 //!
-//! A grade believes nothing that the learner could have written but the solutions: not the progress,
-//! not a manifest in the place of the exercise's own, not the scenario that a program is said to have
-//! played. That an exercise has changed is reported beside the result and never improves it.
+//! Grading trusts only the learner's solution files. It ignores the progress file, replacements for the
+//! exercise's manifests, and the scenario that a program claims to have run. A changed exercise is reported
+//! next to the result and never improves it.
 
 use std::path::Path;
 
@@ -16,81 +16,83 @@ use crate::scenario::source::{ReadError, Sources};
 use crate::texts::version_compatibility::Compatibility;
 use crate::texts::{Key as _, Lang};
 
-use crate::cli::exit_codes::Exit;
-use crate::cli::input_sources::Shelf;
-use crate::cli::output::console::Screen;
+use crate::cli::exit_codes::CliExit;
+use crate::cli::input_sources::InputSources;
+use crate::cli::output::console::CliScreen;
 use crate::cli::{
     exercises::learn_subcommands, exercises::learner_program_runner, exercises::started_revision,
 };
 
-/// The variable with the word of a class.
-pub(in crate::cli) const CLASS: &str = "PROVA_CLASS";
+/// The environment variable that holds the class name.
+pub(in crate::cli) const CLASS_ENV_VAR: &str = "PROVA_CLASS";
 
-/// The folder of one exercise, and nothing else of the disk.
-struct OwnFolder {
+/// Restricts reads to the directory of one exercise.
+struct ExerciseDirSources {
     folder: String,
-    disk: Shelf,
+    disk: InputSources,
 }
 
-impl Sources for OwnFolder {
+impl Sources for ExerciseDirSources {
     fn read(&self, name: &str) -> Result<String, ReadError> {
         if name.starts_with(&self.folder) { self.disk.read(name) } else { Err(ReadError::NotFound) }
     }
 }
 
-/// Grades the exercises and writes `prova.grade/1`; fine if all have passed.
+/// Grades the exercises and prints `prova.grade/1`. Succeeds if all passed.
 ///
-/// Errors: an exercise is wrong in itself, after the complaint.
+/// Errors: the exit code, after reporting an invalid exercise.
 pub(in crate::cli) fn grade(
     ids: &[&str],
     class: Option<&str>,
-    screen: &mut Screen,
-) -> Result<Exit, Exit> {
-    let mut all = Vec::new();
+    screen: &mut CliScreen,
+) -> Result<CliExit, CliExit> {
+    let mut grades = Vec::new();
     for id in ids {
-        let exercise = learn_subcommands::open(id, screen)?;
-        let mut one = graded(&exercise, class, screen.lang)
-            .map_err(|why| learn_subcommands::broken(&why, screen))?;
-        one["id"] = json!(exercise.id);
-        one["title"] = json!(exercise.title);
-        all.push(one);
+        let exercise = learn_subcommands::load_exercise(id, screen)?;
+        let mut grade = grade_exercise(&exercise, class, screen.lang)
+            .map_err(|error| learn_subcommands::report_invalid_exercise(&error, screen))?;
+        grade["id"] = json!(exercise.id);
+        grade["title"] = json!(exercise.title);
+        grades.push(grade);
     }
-    let passed = all.iter().filter(|one| one["result"] == "passed").count();
+    let passed = grades.iter().filter(|grade| grade["result"] == "passed").count();
     let grade = json!({
         "schema": "prova.grade/1", "version": env!("CARGO_PKG_VERSION"),
-        "passed": passed, "of": all.len(), "class": class.is_some(), "exercises": all,
+        "passed": passed, "of": grades.len(), "class": class.is_some(), "exercises": grades,
     });
     screen.line(&grade.to_string());
-    Ok(if passed == ids.len() { Exit::Fine } else { Exit::Failed })
+    Ok(if passed == ids.len() { CliExit::Success } else { CliExit::Failed })
 }
 
-/// `missing`, `invalid`, `failed` or `passed`, and what was seen.
-fn graded(exercise: &Exercise, class: Option<&str>, lang: Lang) -> Result<Value, String> {
-    let own = handed_in(exercise, lang);
-    let begun = started_revision::of_folder(exercise).with_work(exercise, own.as_ref().ok());
-    let mut grade = match own {
-        Ok(own) => checked(exercise, (&own, begun), class, lang)?,
+/// Returns `missing`, `invalid`, `failed` or `passed`, with the observed values.
+fn grade_exercise(exercise: &Exercise, class: Option<&str>, lang: Lang) -> Result<Value, String> {
+    let submission = read_submission(exercise, lang);
+    let revision =
+        started_revision::read_revision(exercise).with_work(exercise, submission.as_ref().ok());
+    let mut grade = match submission {
+        Ok(submission) => grade_readable_file(exercise, (&submission, revision), class, lang)?,
         Err(grade) => grade,
     };
-    let begun = if grade["result"] == "missing" { Revision::Current } else { begun };
-    grade["changed"] = json!((begun != Revision::Unknown).then_some(begun != Revision::Current));
-    let offer = Compatibility::ResetCommand.fill(lang, &[("id", &exercise.id)]);
-    let remarks = begun.notice().map(|notice| vec![notice.text(lang), &offer]);
-    let form = exercise.form_notice(&Shelf::new(lang));
+    let revision = if grade["result"] == "missing" { Revision::Current } else { revision };
+    grade["changed"] =
+        json!((revision != Revision::Unknown).then_some(revision != Revision::Current));
+    let reset_hint = Compatibility::ResetCommand.fill(lang, &[("id", &exercise.id)]);
+    let remarks = revision.notice().map(|notice| vec![notice.text(lang), &reset_hint]);
+    let form = exercise.form_notice(&InputSources::new(lang));
     grade["remarks"] =
         json!(remarks.into_iter().flatten().chain(form.as_deref()).collect::<Vec<_>>());
     Ok(grade)
 }
 
-/// The grade of a file that can be read.
-fn checked(
+/// Grades a submission that loaded successfully.
+fn grade_readable_file(
     exercise: &Exercise,
-    (own, begun): (&Work, Revision),
+    (submission, revision): (&Work, Revision),
     class: Option<&str>,
     lang: Lang,
 ) -> Result<Value, String> {
-    let mut verdict = judge(exercise, own, first_seed(exercise), lang)?;
-    begun.remove_blame(&mut verdict, lang);
+    let mut verdict = judge(exercise, submission, first_seed(exercise), lang)?;
+    revision.remove_blame(&mut verdict, lang);
     let checks = verdict.lines.iter().map(|line| {
         json!({"name": line.name, "demand": line.demand, "held": line.held, "seen": line.seen})
     });
@@ -98,33 +100,32 @@ fn checked(
     let mut passed = verdict.passed();
     if passed && exercise.has_seeds() {
         let hidden = class.map(|class| ("class_seeds", class_seeds(class, &exercise.id)));
-        // Only how many passed: the seeds of a class stay hidden.
+        // Report only the count, so that the class's seeds stay hidden.
         for (name, seeds) in [("seeds", MORE_SEEDS)].into_iter().chain(hidden) {
-            let (held, broken) = more_seeds(exercise, own, seeds.clone())?;
-            grade[name] = json!({"passed": held, "of": seeds.count()});
-            passed &= broken.is_none();
+            let (pass_count, failure) = more_seeds(exercise, submission, seeds.clone())?;
+            grade[name] = json!({"passed": pass_count, "of": seeds.count()});
+            passed &= failure.is_none();
         }
     }
     grade["result"] = json!(if passed { "passed" } else { "failed" });
     Ok(grade)
 }
 
-/// What the learner wrote.
-///
-/// Errors: the grade of what is not there, or cannot be read.
-fn handed_in(exercise: &Exercise, lang: Lang) -> Result<Work, Value> {
-    let invalid = |why: String| json!({"result": "invalid", "why": why});
-    let program = exercise.program.as_ref().map(|_| learner_program_runner::source(exercise));
+/// Errors: the grade for a missing or unreadable submission.
+fn read_submission(exercise: &Exercise, lang: Lang) -> Result<Work, Value> {
+    let invalid = |error: String| json!({"result": "invalid", "why": error});
+    let program = exercise.program.as_ref().map(|_| learner_program_runner::source_path(exercise));
     let files = program.map_or_else(|| exercise.watched_files(), |source| vec![source]);
     if !files.iter().any(|file| Path::new(file).exists()) {
         return Err(json!({"result": "missing"}));
     }
     if let Some(part) = &exercise.program {
-        learner_program_runner::perform(exercise, part, lang).map_err(|(why, _)| invalid(why))?;
+        learner_program_runner::build_and_run(exercise, part, lang)
+            .map_err(|(error, _)| invalid(error))?;
     }
     let folder = format!("{}/{}/", embedded_assets::DESK, exercise.id);
-    let disk = OwnFolder { folder, disk: Shelf::new(lang) };
+    let disk = ExerciseDirSources { folder, disk: InputSources::new(lang) };
     let loaded = work(exercise, &exercise.desk_file(), &Desk { disk: &disk });
-    let wrong = ron_loader::errors(&loaded, lang);
-    loaded.value.ok_or_else(|| invalid(wrong))
+    let errors = ron_loader::errors(&loaded, lang);
+    loaded.value.ok_or_else(|| invalid(errors))
 }

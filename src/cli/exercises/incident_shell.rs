@@ -18,26 +18,26 @@ use crate::texts::Key as _;
 use crate::texts::dashboard::kubectl::Kubectl;
 use crate::texts::incidents::Incidents;
 
-use crate::cli::exercises::learn_subcommands::broken;
+use crate::cli::exercises::learn_subcommands::report_invalid_exercise;
 use crate::cli::exercises::learner_workspace;
-use crate::cli::exit_codes::Exit;
-use crate::cli::input_sources::Shelf;
+use crate::cli::exit_codes::CliExit;
+use crate::cli::input_sources::InputSources;
 use crate::cli::output::atomic_write;
-use crate::cli::output::console::Screen;
-use crate::cli::output::file_error::trouble;
-use crate::cli::output::io_error_messages::reason;
+use crate::cli::output::console::CliScreen;
+use crate::cli::output::file_error::write_error;
+use crate::cli::output::io_error_messages::describe_io_error;
 use crate::cli::read_text_file;
 use crate::cli::serving::boot_served_cluster::fail;
-use crate::cli::serving::real_time_pacing::{Clock, Speed, later};
+use crate::cli::serving::real_time_pacing::{PacingClock, Speed, time_after};
 use crate::cli::serving::{
-    Serving, kubeconfig_location, kubectl_driver, save_as_scenario, shutdown_signals,
+    TimelineServer, kubeconfig_location, kubectl_driver, save_as_scenario, shutdown_signals,
 };
 
 /// How much virtual time a command may wait.
-const WAIT_MAX: Span = Span::mins(5);
+const COMMAND_TIMEOUT: Span = Span::mins(5);
 
-/// The cluster of an exercise, where the learner has left it.
-struct Cluster<'e> {
+/// An exercise's cluster, in the state in which the learner left it.
+struct ExerciseCluster<'e> {
     exercise: &'e Exercise,
     timeline: Timeline,
     journal: String,
@@ -47,36 +47,39 @@ struct Cluster<'e> {
     recorded: usize,
 }
 
-impl<'e> Cluster<'e> {
-    fn open(exercise: &'e Exercise, screen: &mut Screen) -> Result<Cluster<'e>, Exit> {
-        learner_workspace::lay_out(exercise).map_err(|it| it.told(screen))?;
-        let (lang, disk) = (screen.lang, Shelf::new(screen.lang));
-        // Read first: if it changes before it is played, `record` sees a conflict.
+impl<'e> ExerciseCluster<'e> {
+    fn open(
+        exercise: &'e Exercise,
+        screen: &mut CliScreen,
+    ) -> Result<ExerciseCluster<'e>, CliExit> {
+        learner_workspace::create_files(exercise).map_err(|error| error.report(screen))?;
+        let (lang, disk) = (screen.lang, InputSources::new(screen.lang));
+        // Read the journal first, so that `record` detects a change made before it is replayed.
         let journal = exercise.learner_text(&disk);
         let loaded = work(exercise, &exercise.desk_file(), &Desk { disk: &disk });
         let plan = match &loaded.value {
-            Some(Work::Scenario(both)) => &both.0,
+            Some(Work::Scenario(scenario)) => &scenario.0,
             Some(Work::Answers(_)) => {
                 let text = Incidents::NoCluster.fill(lang, &[("id", &exercise.id)]);
-                return Err(fail(screen, &text, Exit::Usage));
+                return Err(fail(screen, &text, CliExit::Usage));
             }
             None => {
-                screen.complain(&ron_loader::errors(&loaded, lang));
-                return Err(Exit::Invalid);
+                screen.error(&ron_loader::errors(&loaded, lang));
+                return Err(CliExit::Invalid);
             }
         };
         let (clock, live) = (plan.until, Arc::new(incident_journal::live_plan(plan, LATEST)));
         let mut timeline = Timeline::new(live, Options { seed: None, observe: false })
-            .map_err(|why| broken(&why.to_string(), screen))?;
+            .map_err(|error| report_invalid_exercise(&error.to_string(), screen))?;
         timeline.seek(clock);
-        Ok(Cluster { exercise, timeline, journal, clock, recorded: 0 })
+        Ok(ExerciseCluster { exercise, timeline, journal, clock, recorded: 0 })
     }
 
     /// Writes the new requests and the clock into the journal of an incident.
     ///
-    /// A journal that another window has changed meanwhile stays. New requests then go into a file
-    /// beside it, and the result is false, after the complaint.
-    fn record(&mut self, command: &str, screen: &mut Screen) -> Result<bool, Exit> {
+    /// If another process has changed the journal, it is left alone. The new requests are saved to a separate
+    /// file, an error is printed, and `false` is returned.
+    fn record(&mut self, command: &str, screen: &mut CliScreen) -> Result<bool, CliExit> {
         if self.exercise.incident.is_none() {
             return Ok(true);
         }
@@ -85,108 +88,113 @@ impl<'e> Cluster<'e> {
         let text = incident_journal::extended(&self.journal, command, new, (self.clock, now));
         (self.clock, self.recorded) = (self.clock.max(now), actions.len());
         let file = self.exercise.desk_file();
-        let unsaved = save(&file, &self.journal, &text);
-        let Some(own) = unsaved.map_err(|why| trouble(&file)(why).told(screen))? else {
+        let unsaved = save_journal(&file, &self.journal, &text);
+        let Some(copy) = unsaved.map_err(|error| write_error(&file)(error).report(screen))? else {
             self.journal = text;
             return Ok(true);
         };
-        let args = [("file", file), ("own", own)];
-        fail(screen, &Incidents::OtherWindow.fill(screen.lang, &args), Exit::Files);
+        let args = [("file", file), ("own", copy)];
+        fail(screen, &Incidents::OtherWindow.fill(screen.lang, &args), CliExit::Io);
         Ok(false)
     }
 }
 
-/// Replaces the journal `known` with `text`. If the file holds another one and `text` has new
-/// requests, gives the name under which `text` was kept instead.
-fn save(file: &str, known: &str, text: &str) -> std::io::Result<Option<String>> {
+/// Replaces the journal `expected` with `text`. If the file has changed and `text` has new requests, saves
+/// `text` under another name and returns that name.
+fn save_journal(file: &str, expected: &str, text: &str) -> std::io::Result<Option<String>> {
     let _lock = atomic_write::lock()?;
-    let found = match read_text_file::read(file) {
-        Err(why) if why.kind() == ErrorKind::NotFound => String::new(),
-        read => read?,
+    let current = match read_text_file::read(file) {
+        Err(error) if error.kind() == ErrorKind::NotFound => String::new(),
+        result => result?,
     };
-    // A window that only reads moves the clock, and no work is lost with that.
-    let is_known = |it: &str| {
-        without_clock(it.trim_start_matches('\u{feff}'))
-            == without_clock(known.trim_start_matches('\u{feff}'))
+    // Ignore the clock: read-only commands advance it, and overwriting it loses no work.
+    let is_unchanged = |text: &str| {
+        without_clock(text.trim_start_matches('\u{feff}'))
+            == without_clock(expected.trim_start_matches('\u{feff}'))
     };
-    if is_known(&found) {
-        return learner_workspace::put(file, text).map(|()| None);
+    if is_unchanged(&current) {
+        return learner_workspace::write_file(file, text).map(|()| None);
     }
-    if is_known(text) {
+    if is_unchanged(text) {
         return Ok(None);
     }
     let (mut name, mut number) = (format!("{file}.eski"), 1_u64);
     loop {
         match atomic_write::create(Path::new(&name), text.as_bytes()) {
-            Err(why) if why.kind() == ErrorKind::AlreadyExists => number += 1,
-            done => return done.map(|()| Some(name)),
+            Err(error) if error.kind() == ErrorKind::AlreadyExists => number += 1,
+            result => return result.map(|()| Some(name)),
         }
         name = format!("{file}.eski-{number}");
     }
 }
 
-/// The name of a file for `-f`: as it is, or else in the exercise's folder.
-pub(in crate::cli) fn located(exercise: &Exercise, name: &str) -> String {
-    let own = beside(exercise, name);
-    if !Path::new(name).exists() && Path::new(&own).exists() { own } else { name.to_owned() }
+/// Resolves a `-f` path against the current directory, then against the exercise's directory.
+pub(in crate::cli) fn resolve_manifest_path(exercise: &Exercise, name: &str) -> String {
+    let local = beside(exercise, name);
+    if !Path::new(name).exists() && Path::new(&local).exists() { local } else { name.to_owned() }
 }
 
-/// Runs one kubectl command, or `sleep`. `input` is what `-f -` reads; none is the standard input.
+/// Runs one kubectl command or `sleep`. `-f -` reads `input`, or standard input if it is `None`.
 ///
-/// Errors: the exercise's files cannot be read or written, after the complaint.
-pub(in crate::cli) fn command(
+/// Errors: the exit code, after reporting a failure to read or write the exercise's files.
+pub(in crate::cli) fn run_command(
     exercise: &Exercise,
-    words: &[String],
+    args: &[String],
     input: Option<&str>,
-    screen: &mut Screen,
-) -> Result<Exit, Exit> {
-    let (lang, mut cluster) = (screen.lang, Cluster::open(exercise, screen)?);
-    let words = match words {
+    screen: &mut CliScreen,
+) -> Result<CliExit, CliExit> {
+    let (lang, mut cluster) = (screen.lang, ExerciseCluster::open(exercise, screen)?);
+    let args = match args {
         [first, rest @ ..] if first == "kubectl" || first == "k" => rest,
-        _ => words,
+        _ => args,
     };
     if cluster.clock >= LATEST {
-        return Ok(fail(screen, &incident_journal::too_late(lang), Exit::Failed));
+        return Ok(fail(screen, &incident_journal::too_late(lang), CliExit::Failed));
     }
-    let (exit, takes) = match words {
+    let (exit, duration) = match args {
         [sleep, span @ ..] if sleep == "sleep" => match incident_journal::seconds(&span.concat()) {
-            Some(span) if span < LATEST.since(cluster.clock) => (Exit::Fine, span),
-            Some(_) => return Ok(fail(screen, &incident_journal::too_late(lang), Exit::Usage)),
-            None => return Ok(fail(screen, Grading::NotATime.text(lang), Exit::Usage)),
+            Some(span) if span < LATEST.since(cluster.clock) => (CliExit::Success, span),
+            Some(_) => return Ok(fail(screen, &incident_journal::too_late(lang), CliExit::Usage)),
+            None => return Ok(fail(screen, Grading::NotATime.text(lang), CliExit::Usage)),
         },
         _ => {
             let read = |name: &str| match input.filter(|_| name == "-") {
                 Some(text) => Ok(vec![("STDIN".to_owned(), text.into())]),
-                None => kubectl_driver::manifests(&located(exercise, name)),
+                None => kubectl_driver::read_manifests(&resolve_manifest_path(exercise, name)),
             };
-            let mut session = match KubectlSession::new(words) {
+            let mut session = match KubectlSession::new(args) {
                 Ok(session) => session,
-                Err(why) => {
-                    screen.complain(&why);
-                    return Ok(Exit::Failed);
+                Err(error) => {
+                    screen.error(&error);
+                    return Ok(CliExit::Failed);
                 }
             };
             let timeline = &mut cluster.timeline;
             (
-                kubectl_driver::drive(&mut session, timeline, (WAIT_MAX, &read), screen),
+                kubectl_driver::run_session(
+                    &mut session,
+                    timeline,
+                    (COMMAND_TIMEOUT, &read),
+                    screen,
+                ),
                 COMMAND_TAKES,
             )
         }
     };
-    cluster.timeline.seek(later(&cluster.timeline, takes));
-    let is_recorded = cluster.record(&format!("kubectl {}", words.join(" ")), screen)?;
-    Ok(if is_recorded { exit } else { Exit::Files })
+    cluster.timeline.seek(time_after(&cluster.timeline, duration));
+    let is_recorded = cluster.record(&format!("kubectl {}", args.join(" ")), screen)?;
+    Ok(if is_recorded { exit } else { CliExit::Io })
 }
 
 /// Runs a typed line. A here-document takes the following lines.
 ///
-/// Errors: as [`command`].
-pub(in crate::cli) fn line(
+/// Errors: as [`run_command`].
+pub(in crate::cli) fn run_line(
     exercise: &Exercise,
     line: &str,
     following: impl Iterator<Item = String>,
-    screen: &mut Screen,
-) -> Result<Exit, Exit> {
+    screen: &mut CliScreen,
+) -> Result<CliExit, CliExit> {
     let (line, input) = match incident_journal::heredoc(line) {
         Some((line, end)) => {
             let body = following.take_while(|line| line.trim() != end);
@@ -195,53 +203,53 @@ pub(in crate::cli) fn line(
         None => (line, String::new()),
     };
     match prova_kubectl::split(line) {
-        Ok(words) if words.is_empty() => Ok(Exit::Fine),
-        Ok(words) => command(exercise, &words, Some(&input), screen),
-        Err(why) => Ok(fail(screen, &why, Exit::Usage)),
+        Ok(args) if args.is_empty() => Ok(CliExit::Success),
+        Ok(args) => run_command(exercise, &args, Some(&input), screen),
+        Err(error) => Ok(fail(screen, &error, CliExit::Usage)),
     }
 }
 
 /// Serves an incident in real time until it is interrupted, and journals each write at once.
 ///
-/// Errors: it is no incident, the server or a file fails, or another window has changed the
-/// journal; after the complaint.
-pub(in crate::cli) fn serve(exercise: &Exercise, screen: &mut Screen) -> Result<(), Exit> {
+/// Errors: the exit code, after reporting that the exercise is not an incident, a server or file error, or a
+/// concurrent change to the journal.
+pub(in crate::cli) fn serve(exercise: &Exercise, screen: &mut CliScreen) -> Result<(), CliExit> {
     let lang = screen.lang;
     if exercise.incident.is_none() {
         let text = Incidents::NoIncident.fill(lang, &[("id", &exercise.id)]);
-        return Err(fail(screen, &text, Exit::Usage));
+        return Err(fail(screen, &text, CliExit::Usage));
     }
-    let path = kubeconfig_location::destination(kubeconfig_location::DEFAULT, lang)
-        .map_err(|why| fail(screen, &why, Exit::Files))?;
-    let mut cluster = Cluster::open(exercise, screen)?;
-    let session = save_as_scenario::session(&exercise.desk_file(), &cluster.timeline);
-    let clock = Clock::new(Speed::Times(1), false);
-    let (mut serving, config) =
-        Serving::start(0, &cluster.timeline, clock, session).map_err(|why| {
+    let path = kubeconfig_location::destination(kubeconfig_location::DEFAULT_PATH, lang)
+        .map_err(|error| fail(screen, &error, CliExit::Io))?;
+    let mut cluster = ExerciseCluster::open(exercise, screen)?;
+    let session = save_as_scenario::unsavable_session(&exercise.desk_file(), &cluster.timeline);
+    let clock = PacingClock::new(Speed::Times(1), false);
+    let (mut server, config) = TimelineServer::start(0, &cluster.timeline, clock, session)
+        .map_err(|error| {
             fail(
                 screen,
-                &Kubectl::CannotListen.fill(lang, &[("reason", reason(&why, lang))]),
-                Exit::Files,
+                &Kubectl::CannotListen.fill(lang, &[("reason", describe_io_error(&error, lang))]),
+                CliExit::Io,
             )
         })?;
-    let is_asked_to_end = shutdown_signals::catch_signals();
+    let shutdown = shutdown_signals::catch_signals();
     kubeconfig_location::write(&path, &config, lang)
-        .map_err(|why| fail(screen, &why, Exit::Files))?;
-    kubeconfig_location::lines_to_paste(&path).iter().for_each(|line| screen.line(line));
+        .map_err(|error| fail(screen, &error, CliExit::Io))?;
+    kubeconfig_location::export_commands(&path).iter().for_each(|line| screen.line(line));
     screen.flush();
-    screen.talk(&Incidents::Served.fill(lang, &[("file", exercise.desk_file())]));
-    while !is_asked_to_end.load(Ordering::SeqCst) {
-        serving.wait();
-        serving.clock.play(&mut cluster.timeline);
-        serving.pump(&mut cluster.timeline);
-        // What has been recorded cannot be undone by turning the clock back.
+    screen.info(&Incidents::Served.fill(lang, &[("file", exercise.desk_file())]));
+    while !shutdown.load(Ordering::SeqCst) {
+        server.wait();
+        server.clock.tick(&mut cluster.timeline);
+        server.poll(&mut cluster.timeline);
+        // Rewinding the clock must not undo recorded actions.
         if cluster.timeline.run().now() < cluster.clock {
             cluster.timeline.seek(cluster.clock);
-            serving.rewound(&cluster.timeline);
+            server.on_rewind(&cluster.timeline);
         }
         if cluster.timeline.actions().len() > cluster.recorded && !cluster.record("", screen)? {
-            return Err(Exit::Files);
+            return Err(CliExit::Io);
         }
     }
-    cluster.record("", screen)?.then_some(()).ok_or(Exit::Files)
+    cluster.record("", screen)?.then_some(()).ok_or(CliExit::Io)
 }

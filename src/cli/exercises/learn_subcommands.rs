@@ -15,34 +15,34 @@ use crate::texts::incidents::Incidents;
 
 use crate::texts::learn_line_mode::Learn;
 
-use crate::cli::exercises::print_verdict::{debrief, seeds, told};
-use crate::cli::exit_codes::Exit;
-use crate::cli::input_sources::Shelf;
-use crate::cli::output::console::{Paint, Screen};
+use crate::cli::exercises::print_verdict::{
+    print_debrief, print_exercise_verdict, print_seed_results,
+};
+use crate::cli::exit_codes::CliExit;
+use crate::cli::input_sources::InputSources;
+use crate::cli::output::console::{CliScreen, Paint};
 use crate::cli::{
     exercises::learner_program_runner, exercises::learner_workspace, exercises::started_revision,
 };
 
-/// Reads an exercise.
+/// Loads an exercise in the user's language.
 ///
-/// Errors: it is wrong in itself, after the complaint.
-pub(in crate::cli) fn open(id: &str, screen: &mut Screen) -> Result<Exercise, Exit> {
-    let Some(loaded) = spoken(id, screen.lang) else { return Err(Exit::Usage) };
-    let wrong = ron_loader::errors(&loaded, screen.lang);
+/// Errors: the exit code, after reporting that the exercise is invalid.
+pub(in crate::cli) fn load_exercise(id: &str, screen: &mut CliScreen) -> Result<Exercise, CliExit> {
+    let Some(loaded) = spoken(id, screen.lang) else { return Err(CliExit::Usage) };
+    let errors = ron_loader::errors(&loaded, screen.lang);
     loaded.value.ok_or_else(|| {
-        screen.complain(&wrong);
-        Exit::Invalid
+        screen.error(&errors);
+        CliExit::Invalid
     })
 }
 
-/// Says that an exercise is wrong in itself.
-pub(in crate::cli) fn broken(why: &str, screen: &mut Screen) -> Exit {
-    screen.complain(&Course::Broken.fill(screen.lang, &[("why", why)]));
-    Exit::Invalid
+pub(in crate::cli) fn report_invalid_exercise(error: &str, screen: &mut CliScreen) -> CliExit {
+    screen.error(&Course::Broken.fill(screen.lang, &[("why", error)]));
+    CliExit::Invalid
 }
 
-/// The word for how far an exercise is.
-pub(in crate::cli) fn word(state: State) -> Course {
+pub(in crate::cli) fn state_label(state: State) -> Course {
     match state {
         State::New => Course::New,
         State::Tried => Course::Tried,
@@ -51,8 +51,8 @@ pub(in crate::cli) fn word(state: State) -> Course {
     }
 }
 
-/// Every exercise with how far it is.
-pub(in crate::cli) fn list(progress: &Progress, screen: &mut Screen) {
+/// Prints every exercise with its state.
+pub(in crate::cli) fn print_list(progress: &Progress, screen: &mut CliScreen) {
     let (lang, ids) = (screen.lang, embedded_assets::exercise_ids());
     if ids.is_empty() {
         screen.line(Course::NoExercises.text(lang));
@@ -60,7 +60,7 @@ pub(in crate::cli) fn list(progress: &Progress, screen: &mut Screen) {
     }
     let done = ids.iter().filter(|id| progress.state(id) == State::Done).count();
     let args = [("done", done.to_string()), ("all", ids.len().to_string())];
-    let head = screen.painted(&Course::ListHead.fill(lang, &args), Paint::Bold);
+    let head = screen.styled(&Course::ListHead.fill(lang, &args), Paint::Bold);
     screen.line(&head);
     let mut chapter = String::new();
     for id in ids {
@@ -68,161 +68,175 @@ pub(in crate::cli) fn list(progress: &Progress, screen: &mut Screen) {
         if exercise.chapter != chapter {
             chapter.clone_from(&exercise.chapter);
             let head = course::chapter(&chapter).and_then(|loaded| loaded.value);
-            let name = head.filter(|_| lang == Lang::En).map(|it| it.head.name(lang).to_owned());
+            let name =
+                head.filter(|_| lang == Lang::En).map(|chapter| chapter.head.name(lang).to_owned());
             screen.line(&format!("  {}", name.as_ref().unwrap_or(&chapter)));
         }
-        let state = word(progress.state(id)).text(lang);
+        let state = state_label(progress.state(id)).text(lang);
         let minutes = Course::Minutes.fill(lang, &[("minutes", exercise.minutes.to_string())]);
         screen.line(&format!("    {state:<8} {id:<34} {} ({minutes})", exercise.title));
     }
 }
 
-/// One rung more; what was shown is shown again.
-pub(in crate::cli) fn hint(
+/// Reveals the next hint and prints it after the earlier ones.
+pub(in crate::cli) fn print_next_hint(
     exercise: &Exercise,
     progress: &mut Progress,
-    screen: &mut Screen,
-) -> Result<Exit, Exit> {
-    let all = exercise.hints.len();
-    let rung = progress.next_hint(&exercise.id, all);
-    learner_workspace::save_one(progress, &exercise.id).map_err(|it| it.told(screen))?;
-    for (number, hint) in exercise.hints.iter().take(rung).enumerate() {
-        let args =
-            [("rung", (number + 1).to_string()), ("all", all.to_string()), ("hint", hint.clone())];
-        screen.wrapped("", &Course::Hint.fill(screen.lang, &args), Paint::Plain, 2);
+    screen: &mut CliScreen,
+) -> Result<CliExit, CliExit> {
+    let total = exercise.hints.len();
+    let level = progress.next_hint(&exercise.id, total);
+    learner_workspace::save_record(progress, &exercise.id).map_err(|error| error.report(screen))?;
+    for (number, hint) in exercise.hints.iter().take(level).enumerate() {
+        let args = [
+            ("rung", (number + 1).to_string()),
+            ("all", total.to_string()),
+            ("hint", hint.clone()),
+        ];
+        screen.write_wrapped("", &Course::Hint.fill(screen.lang, &args), Paint::Plain, 2);
     }
-    Ok(Exit::Fine)
+    Ok(CliExit::Success)
 }
 
-/// The start again; what the learner had is kept.
+/// Restores the starter files and backs up the learner's version.
 ///
-/// Errors: a file does not obey, after the complaint.
-pub(in crate::cli) fn reset(exercise: &Exercise, screen: &mut Screen) -> Result<Exit, Exit> {
+/// Errors: the exit code, after reporting a file error.
+pub(in crate::cli) fn reset(
+    exercise: &Exercise,
+    screen: &mut CliScreen,
+) -> Result<CliExit, CliExit> {
     let mut file = exercise.desk_files().join(", ");
-    let mut old = learner_workspace::reset(exercise).map_err(|it| it.told(screen))?;
+    let mut old = learner_workspace::reset(exercise).map_err(|error| error.report(screen))?;
     if exercise.program.is_some() {
-        file = learner_program_runner::source(exercise);
-        old = learner_program_runner::reset(exercise).map_err(|it| it.told(screen))?;
+        file = learner_program_runner::source_path(exercise);
+        old = learner_program_runner::reset(exercise).map_err(|error| error.report(screen))?;
     }
     let args = [("file", file), ("old", old.unwrap_or_else(|| "-".to_owned()))];
     screen.line(&Course::WasReset.fill(screen.lang, &args));
-    Ok(Exit::Fine)
+    Ok(CliExit::Success)
 }
 
-/// Our solution, for those who have one of their own or have skipped the exercise.
-pub(in crate::cli) fn solution(
+/// Prints the reference solution if the exercise is solved or skipped.
+pub(in crate::cli) fn print_solution(
     exercise: &Exercise,
     progress: &Progress,
-    screen: &mut Screen,
-) -> Exit {
+    screen: &mut CliScreen,
+) -> CliExit {
     if !matches!(progress.state(&exercise.id), State::Done | State::Skipped) {
         screen.line(Course::SolutionLater.text(screen.lang));
-        return Exit::Failed;
+        return CliExit::Failed;
     }
     let program = embedded_assets::text(&embedded_assets::path_of(&exercise.id, "solution.rs"));
     let program = program.filter(|_| exercise.program.is_some()).map(str::to_owned);
     screen.write(&program.unwrap_or_else(|| exercise.solution_text()));
-    Exit::Fine
+    CliExit::Success
 }
 
-/// The task, and the file to edit.
-pub(in crate::cli) fn task(exercise: &Exercise, screen: &mut Screen) {
+/// Prints the task and the files to edit.
+pub(in crate::cli) fn print_task(exercise: &Exercise, screen: &mut CliScreen) {
     let lang = screen.lang;
     let args = [
         ("id", exercise.id.clone()),
         ("title", exercise.title.clone()),
         ("minutes", exercise.minutes.to_string()),
     ];
-    let head = screen.painted(&Course::Head.fill(lang, &args), Paint::Bold);
+    let head = screen.styled(&Course::Head.fill(lang, &args), Paint::Bold);
     screen.line(&head);
     for line in exercise.text().lines() {
         screen.line(&format!("  {line}"));
     }
-    let program = exercise.program.is_some().then(|| learner_program_runner::source(exercise));
-    let own = exercise.desk_files();
+    let program = exercise.program.is_some().then(|| learner_program_runner::source_path(exercise));
+    let files = exercise.desk_files();
     if exercise.incident.is_none() {
-        screen
-            .line(&Course::Edit.fill(lang, &[("file", program.unwrap_or_else(|| own.join(", ")))]));
+        screen.line(
+            &Course::Edit.fill(lang, &[("file", program.unwrap_or_else(|| files.join(", ")))]),
+        );
     }
-    let given: Vec<String> =
-        exercise.handouts().into_iter().skip(own.len()).map(|it| it.0).collect();
-    if !given.is_empty() {
-        screen.line(&Incidents::ToRead.fill(lang, &[("files", given.join(", "))]));
+    let handouts: Vec<String> =
+        exercise.handouts().into_iter().skip(files.len()).map(|handout| handout.0).collect();
+    if !handouts.is_empty() {
+        screen.line(&Incidents::ToRead.fill(lang, &[("files", handouts.join(", "))]));
     }
     screen.line("");
 }
 
-/// How a verdict is asked for.
 #[derive(Clone, Copy, Debug)]
-pub(in crate::cli) struct Asked {
-    /// It counts as an attempt: the file is another than at the last verdict.
-    pub(in crate::cli) counts: bool,
-    /// Letters are typed here: one of them gives a hint.
-    pub(in crate::cli) lines: bool,
+pub(in crate::cli) struct GradingOptions {
+    /// Whether this counts as an attempt, because the file changed since the last verdict.
+    pub(in crate::cli) is_attempt: bool,
+    /// Whether line mode is active, where a letter requests a hint.
+    pub(in crate::cli) line_mode: bool,
 }
 
-/// Judges the learner's file as it is now and writes the progress.
+/// Grades the learner's current file and saves the progress.
 ///
-/// Errors: the exercise itself is wrong, or the progress cannot be written; after the complaint.
-pub(in crate::cli) fn judged(
+/// Errors: the exit code, after reporting an invalid exercise or a failure to save the progress.
+pub(in crate::cli) fn grade_and_save(
     exercise: &Exercise,
     progress: &mut Progress,
-    asked: Asked,
-    screen: &mut Screen,
-) -> Result<Exit, Exit> {
-    let (lang, name, disk) = (screen.lang, exercise.desk_file(), Shelf::new(screen.lang));
+    options: GradingOptions,
+    screen: &mut CliScreen,
+) -> Result<CliExit, CliExit> {
+    let (lang, name, disk) = (screen.lang, exercise.desk_file(), InputSources::new(screen.lang));
     let sources = Desk { disk: &disk };
     let loaded = work(exercise, &name, &sources);
-    let begun = started_revision::of_folder(exercise).with_work(exercise, loaded.value.as_ref());
+    let revision =
+        started_revision::read_revision(exercise).with_work(exercise, loaded.value.as_ref());
     if let Some(notice) = exercise.form_notice(&disk) {
-        screen.wrapped("", &notice, Paint::Warning, 0);
+        screen.write_wrapped("", &notice, Paint::Warning, 0);
     }
-    let Some(own) = &loaded.value else {
-        started_revision::tell(begun, &exercise.id, asked.lines, screen);
-        let wrong = ron_loader::errors(&loaded, lang);
-        screen.complain(&wrong);
-        return Ok(Exit::Invalid);
+    let Some(submission) = &loaded.value else {
+        started_revision::print_change_notice(revision, &exercise.id, options.line_mode, screen);
+        let errors = ron_loader::errors(&loaded, lang);
+        screen.error(&errors);
+        return Ok(CliExit::Invalid);
     };
-    let mut verdict =
-        judge(exercise, own, first_seed(exercise), lang).map_err(|why| broken(&why, screen))?;
+    let mut verdict = judge(exercise, submission, first_seed(exercise), lang)
+        .map_err(|error| report_invalid_exercise(&error, screen))?;
     let (before, text) = (progress.of(&exercise.id).clone(), exercise.learner_text(&disk));
     verdict.conceal(exercise, &text);
-    let if_failed = begun.with_failure(Some(&before), &text);
-    let begun = if verdict.passed() { begun } else { if_failed };
-    started_revision::tell(begun, &exercise.id, asked.lines, screen);
-    begun.remove_blame(&mut verdict, lang);
-    if begun.counts(&verdict) {
-        progress.tried(&exercise.id, own, &verdict);
+    let if_failed = revision.with_failure(Some(&before), &text);
+    let revision = if verdict.passed() { revision } else { if_failed };
+    started_revision::print_change_notice(revision, &exercise.id, options.line_mode, screen);
+    revision.remove_blame(&mut verdict, lang);
+    if revision.counts(&verdict) {
+        progress.tried(&exercise.id, submission, &verdict);
     }
-    if !asked.counts {
+    if !options.is_attempt {
         let record = progress.of(&exercise.id);
         (record.attempts, record.state) = (before.attempts, before.state);
     }
     if !verdict.open.is_empty() {
         let names: Vec<&str> = verdict.open.iter().map(|name| exercise.shown_name(name)).collect();
         screen.line(&Course::Open.fill(lang, &[("names", names.join(", "))]));
-        learner_workspace::save_one(progress, &exercise.id).map_err(|it| it.told(screen))?;
-        return Ok(Exit::Failed);
+        learner_workspace::save_record(progress, &exercise.id)
+            .map_err(|error| error.report(screen))?;
+        return Ok(CliExit::Failed);
     }
-    told(exercise, &verdict, asked.lines, screen);
+    print_exercise_verdict(exercise, &verdict, options.line_mode, screen);
     let mut solved = verdict.passed();
     if solved {
         screen.flush();
-        let (passed, first) =
-            more_seeds(exercise, own, MORE_SEEDS).map_err(|why| broken(&why, screen))?;
-        solved = first.is_none();
-        seeds(exercise, (passed, first), screen);
+        let (passed, failed_seed) = more_seeds(exercise, submission, MORE_SEEDS)
+            .map_err(|error| report_invalid_exercise(&error, screen))?;
+        solved = failed_seed.is_none();
+        print_seed_results(exercise, (passed, failed_seed), screen);
         if solved {
             progress.solved(&exercise.id, &text, passed);
-            debrief(exercise, &verdict, screen);
-        } else if if_failed != begun {
-            started_revision::tell(if_failed, &exercise.id, asked.lines, screen);
+            print_debrief(exercise, &verdict, screen);
+        } else if if_failed != revision {
+            started_revision::print_change_notice(
+                if_failed,
+                &exercise.id,
+                options.line_mode,
+                screen,
+            );
         }
     }
     if !solved {
-        let how = if asked.lines { Learn::HintHere.pair() } else { Course::HintHow.pair() };
-        screen.line(&how.fill(lang, &[("id", exercise.id.as_str())]));
+        let tip = if options.line_mode { Learn::HintHere.pair() } else { Course::HintHow.pair() };
+        screen.line(&tip.fill(lang, &[("id", exercise.id.as_str())]));
     }
-    learner_workspace::save_one(progress, &exercise.id).map_err(|it| it.told(screen))?;
-    Ok(if solved { Exit::Fine } else { Exit::Failed })
+    learner_workspace::save_record(progress, &exercise.id).map_err(|error| error.report(screen))?;
+    Ok(if solved { CliExit::Success } else { CliExit::Failed })
 }

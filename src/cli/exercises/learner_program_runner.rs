@@ -16,33 +16,31 @@ use crate::texts::Lang;
 use crate::texts::cli::Talk;
 use crate::texts::learner_program::Program;
 
-use crate::cli::exercises::grade_workspace::CLASS;
+use crate::cli::exercises::grade_workspace::CLASS_ENV_VAR;
 use crate::cli::exercises::learner_workspace;
-use crate::cli::exit_codes::Exit;
-use crate::cli::output::console::{Screen, whisper};
+use crate::cli::exit_codes::CliExit;
+use crate::cli::output::console::{CliScreen, print_stderr};
 use crate::cli::output::file_error;
 
-/// How long a program may think.
-const PATIENCE: Duration = Duration::from_secs(10);
-/// The crate that programs are written with, as it travels with Prova: each file's embedded name
-/// and its name in the learner's folder.
-const KIT: [(&str, &str); 2] = [("Cargo.toml.in", "Cargo.toml"), ("src/lib.rs", "src/lib.rs")];
+const REPLY_TIMEOUT: Duration = Duration::from_secs(10);
+/// The files of the embedded `prova-kit` crate: each embedded name and its name in the learner's directory.
+const KIT_FILES: [(&str, &str); 2] =
+    [("Cargo.toml.in", "Cargo.toml"), ("src/lib.rs", "src/lib.rs")];
 
-/// Compiles the learner's program, lets it take part in the exercise's run, and writes what it did
-/// where the learner's scenario is looked for.
+/// Compiles the learner's program, runs it in the exercise, and saves its actions as the learner's scenario.
 ///
-/// Errors: a file does not obey, there is no compiler, the program is wrong; after the complaint.
-pub(in crate::cli) fn rehearse(
+/// Errors: the exit code, after reporting a file error, a missing compiler or a faulty program.
+pub(in crate::cli) fn run_with_messages(
     exercise: &Exercise,
     part: &Part,
-    screen: &mut Screen,
-) -> Result<(), Exit> {
+    screen: &mut CliScreen,
+) -> Result<(), CliExit> {
     let lang = screen.lang;
-    let source = source(exercise);
+    let source = source_path(exercise);
     screen.line(&Program::Builds.fill(lang, &[("file", source.as_str())]));
     screen.flush();
-    perform(exercise, part, lang).map_err(|(text, exit)| {
-        screen.complain(&format!("{}: {text}", Talk::Error.text(lang)));
+    build_and_run(exercise, part, lang).map_err(|(text, exit)| {
+        screen.error(&format!("{}: {text}", Talk::Error.text(lang)));
         exit
     })?;
     screen.line(&Program::Wrote.fill(lang, &[("file", exercise.desk_file())]));
@@ -51,24 +49,25 @@ pub(in crate::cli) fn rehearse(
     Ok(())
 }
 
-/// The same without a word.
+/// Like `run_with_messages`, without printing progress.
 ///
-/// Errors: what went wrong, and the exit code for it.
-pub(in crate::cli) fn perform(
+/// Errors: a message and the exit code.
+pub(in crate::cli) fn build_and_run(
     exercise: &Exercise,
     part: &Part,
     lang: Lang,
-) -> Result<(), (String, Exit)> {
-    lay_out(exercise).map_err(|it| (it.text(lang), Exit::Files))?;
+) -> Result<(), (String, CliExit)> {
+    create_package(exercise).map_err(|error| (error.text(lang), CliExit::Io))?;
     let folder = folder(exercise);
-    build(&folder, lang).map_err(|text| (text, Exit::Invalid))?;
+    build(&folder, lang).map_err(|text| (text, CliExit::Invalid))?;
     let binary = format!("{folder}/target/debug/program{}", std::env::consts::EXE_SUFFIX);
-    let mut program = Asked::start(&binary).map_err(|why| (why.to_string(), Exit::Files))?;
+    let mut program =
+        LearnerProcess::spawn(&binary).map_err(|error| (error.to_string(), CliExit::Io))?;
     let mut ask = |question: &str| program.ask(question, lang);
-    let text = play(exercise, part, &mut ask, lang).map_err(|text| (text, Exit::Failed))?;
+    let text = play(exercise, part, &mut ask, lang).map_err(|text| (text, CliExit::Failed))?;
     let file = exercise.desk_file();
-    learner_workspace::put(&file, &text)
-        .map_err(|why| (file_error::trouble(&file)(why).text(lang), Exit::Files))
+    learner_workspace::write_file(&file, &text)
+        .map_err(|error| (file_error::write_error(&file)(error).text(lang), CliExit::Io))
 }
 
 fn folder(exercise: &Exercise) -> String {
@@ -76,40 +75,41 @@ fn folder(exercise: &Exercise) -> String {
 }
 
 /// The file that the learner writes.
-pub(in crate::cli) fn source(exercise: &Exercise) -> String {
+pub(in crate::cli) fn source_path(exercise: &Exercise) -> String {
     format!("{}/src/main.rs", folder(exercise))
 }
 
-/// The program as it was in the beginning; the learner's is kept under another name, which is
-/// returned.
-pub(in crate::cli) fn reset(exercise: &Exercise) -> Result<Option<String>, file_error::Trouble> {
-    let kept = learner_workspace::put_away(&source(exercise))?;
-    lay_out(exercise)?;
-    Ok(kept)
+/// Restores the starter program. Returns the name of the backup of the learner's version.
+pub(in crate::cli) fn reset(
+    exercise: &Exercise,
+) -> Result<Option<String>, file_error::FileAccessError> {
+    let backup = learner_workspace::back_up(&source_path(exercise))?;
+    create_package(exercise)?;
+    Ok(backup)
 }
 
-/// The learner's package, where it is not there yet, and the crate that it is written with.
-fn lay_out(exercise: &Exercise) -> Result<(), file_error::Trouble> {
+/// Creates the learner's package if it is missing, and updates the kit crate.
+fn create_package(exercise: &Exercise) -> Result<(), file_error::FileAccessError> {
     let write = |name: &str, text: &str| {
-        learner_workspace::put(name, text).map_err(file_error::trouble(name))
+        learner_workspace::write_file(name, text).map_err(file_error::write_error(name))
     };
-    for (embedded, file) in KIT {
+    for (embedded, file) in KIT_FILES {
         let text = embedded_assets::text(&format!("scenarios/kit/{embedded}")).unwrap_or_default();
         let name = format!("{}/kit/{file}", embedded_assets::DESK);
-        // Written anew only where it is another: its time tells cargo whether to compile it again.
+        // Write only if the content differs, because a new mtime makes Cargo recompile.
         if std::fs::read_to_string(&name).ok().as_deref() != Some(text) {
             write(&name, text)?;
         }
     }
     crate::cli::exercises::started_revision::record(
         exercise,
-        &source(exercise),
+        &source_path(exercise),
         &format!("{}/Cargo.toml", folder(exercise)),
     );
-    let own = if exercise.lang == Lang::En { "main.en.rs" } else { "main.rs" };
-    let start =
-        embedded_assets::text(&embedded_assets::path_of(&exercise.id, own)).unwrap_or_default();
-    for (file, text) in [("Cargo.toml", MANIFEST), ("src/main.rs", start)] {
+    let template = if exercise.lang == Lang::En { "main.en.rs" } else { "main.rs" };
+    let starter = embedded_assets::text(&embedded_assets::path_of(&exercise.id, template))
+        .unwrap_or_default();
+    for (file, text) in [("Cargo.toml", MANIFEST), ("src/main.rs", starter)] {
         let name = format!("{}/{file}", folder(exercise));
         if !Path::new(&name).exists() {
             write(&name, text)?;
@@ -118,7 +118,7 @@ fn lay_out(exercise: &Exercise) -> Result<(), file_error::Trouble> {
     Ok(())
 }
 
-/// The package of a learner's program. It is a workspace of its own, wherever it lies.
+/// The manifest of a learner's program. `[workspace]` keeps it out of any enclosing workspace.
 const MANIFEST: &str = r#"[package]
 name = "program"
 version = "0.1.0"
@@ -130,33 +130,33 @@ prova-kit = { path = "../kit" }
 [workspace]
 "#;
 
-/// Compiles; what the compiler says goes to the learner.
+/// Runs `cargo build`, whose output is shown to the learner.
 fn build(folder: &str, lang: Lang) -> Result<(), String> {
     let mut cargo = Command::new("cargo");
-    cargo.args(["build", "--quiet", "--offline"]).env_remove(CLASS);
+    cargo.args(["build", "--quiet", "--offline"]).env_remove(CLASS_ENV_VAR);
     cargo.args(["--manifest-path", &format!("{folder}/Cargo.toml")]);
     cargo.args(["--target-dir", &format!("{folder}/target")]);
     match cargo.status() {
         Ok(status) if status.success() => Ok(()),
         Ok(_) => Err(Program::NotBuilt.text(lang).to_owned()),
-        Err(why) if why.kind() == ErrorKind::NotFound => {
+        Err(error) if error.kind() == ErrorKind::NotFound => {
             Err(Program::NoCargo.text(lang).to_owned())
         }
-        Err(why) => Err(why.to_string()),
+        Err(error) => Err(error.to_string()),
     }
 }
 
-/// A program that answers.
-struct Asked {
+/// A running learner program that answers queries over stdin and stdout.
+struct LearnerProcess {
     child: Child,
     stdin: Option<ChildStdin>,
     lines: Receiver<String>,
 }
 
-impl Asked {
-    fn start(binary: &str) -> std::io::Result<Asked> {
+impl LearnerProcess {
+    fn spawn(binary: &str) -> std::io::Result<LearnerProcess> {
         let mut command = Command::new(binary);
-        command.stdin(Stdio::piped()).stdout(Stdio::piped()).env_remove(CLASS);
+        command.stdin(Stdio::piped()).stdout(Stdio::piped()).env_remove(CLASS_ENV_VAR);
         let mut child = command.spawn()?;
         let (stdin, stdout) = (child.stdin.take(), child.stdout.take());
         let (sender, lines) = channel();
@@ -166,29 +166,29 @@ impl Asked {
                 match line.strip_prefix(':') {
                     Some(answer) if sender.send(answer.to_owned()).is_err() => return,
                     Some(_) => {}
-                    // The end of a line that the program had begun.
+                    // This newline only terminates the program's own output.
                     None if line.is_empty() => {}
-                    // What the learner prints is for the learner.
-                    None => whisper(&format!("  | {line}")),
+                    // Forward the program's own output to the learner.
+                    None => print_stderr(&format!("  | {line}")),
                 }
             }
         });
-        Ok(Asked { child, stdin, lines })
+        Ok(LearnerProcess { child, stdin, lines })
     }
 
     fn ask(&mut self, question: &str, lang: Lang) -> Result<Vec<String>, String> {
         let ended = || Program::Ended.fill(lang, &[("question", question.trim_end())]);
         let stdin = self.stdin.as_mut().ok_or_else(ended)?;
-        let asked = stdin.write_all(format!("{question}\n").as_bytes());
-        asked.and_then(|()| stdin.flush()).map_err(|_| ended())?;
+        let written = stdin.write_all(format!("{question}\n").as_bytes());
+        written.and_then(|()| stdin.flush()).map_err(|_| ended())?;
         let mut answer = Vec::new();
         loop {
-            match self.lines.recv_timeout(PATIENCE) {
+            match self.lines.recv_timeout(REPLY_TIMEOUT) {
                 Ok(line) if line.is_empty() => return Ok(answer),
                 Ok(line) => answer.push(line),
                 Err(RecvTimeoutError::Disconnected) => return Err(ended()),
                 Err(RecvTimeoutError::Timeout) => {
-                    let seconds = PATIENCE.as_secs().to_string();
+                    let seconds = REPLY_TIMEOUT.as_secs().to_string();
                     let args = [("seconds", seconds.as_str()), ("question", question.trim_end())];
                     return Err(Program::Silent.fill(lang, &args));
                 }
@@ -197,8 +197,8 @@ impl Asked {
     }
 }
 
-impl Drop for Asked {
-    /// The end of its questions ends a program; one that hangs is ended by force.
+impl Drop for LearnerProcess {
+    /// Closes the program's stdin, and kills it in case it hangs.
     fn drop(&mut self) {
         drop(self.stdin.take());
         drop(self.child.kill());

@@ -15,32 +15,31 @@ use crate::texts::cli::Talk;
 use crate::texts::course::Course;
 
 use crate::cli::exercises::user_data;
-use crate::cli::exit_codes::Exit;
-use crate::cli::input_sources::Shelf;
+use crate::cli::exit_codes::CliExit;
+use crate::cli::input_sources::InputSources;
 use crate::cli::output::atomic_write;
-use crate::cli::output::console::Screen;
-use crate::cli::output::file_error::{Trouble, trouble, unreadable};
-use crate::cli::output::newer_format_files::refuse_progress;
+use crate::cli::output::console::CliScreen;
+use crate::cli::output::file_error::{FileAccessError, read_error, write_error};
+use crate::cli::output::newer_format_files::check_progress_version;
 use crate::cli::run_setup::show_errors;
 
-/// Where a reader writes other keys for the dashboard.
-const KEYS: &str = ".prova/tuslar.ron";
-/// Where the progress is kept.
-pub(in crate::cli) const PROGRESS: &str = hosting::PROGRESS;
-/// What is put behind its name when it cannot be read.
-const ASIDE: &str = ".bozuk";
+/// The user's custom key bindings for the dashboard.
+const KEYS_FILE: &str = ".prova/tuslar.ron";
+pub(in crate::cli) const PROGRESS_FILE: &str = hosting::PROGRESS;
+/// The suffix for the backup of a corrupt progress file.
+const CORRUPT_SUFFIX: &str = ".bozuk";
 
-/// The current folder.
-pub(super) struct Folder(Shelf);
+/// A `FileStore` backed by the current directory.
+pub(super) struct WorkspaceDir(InputSources);
 
-impl Folder {
-    pub(super) fn of(exercise: &Exercise) -> Folder {
-        Folder(Shelf::new(exercise.lang))
+impl WorkspaceDir {
+    pub(super) fn for_exercise(exercise: &Exercise) -> WorkspaceDir {
+        WorkspaceDir(InputSources::new(exercise.lang))
     }
 }
 
-impl FileStore for Folder {
-    type Error = Trouble;
+impl FileStore for WorkspaceDir {
+    type Error = FileAccessError;
 
     fn sources(&self) -> &dyn Sources {
         &self.0
@@ -50,218 +49,220 @@ impl FileStore for Folder {
         Path::new(name).exists()
     }
 
-    fn create(&mut self, name: &str, text: &str) -> Result<(), Trouble> {
-        match inside(name).and_then(|path| atomic_write::create(path, text.as_bytes())) {
-            Err(why) if why.kind() != ErrorKind::AlreadyExists => Err(trouble(name)(why)),
+    fn create(&mut self, name: &str, text: &str) -> Result<(), FileAccessError> {
+        match checked_path(name).and_then(|path| atomic_write::create(path, text.as_bytes())) {
+            Err(error) if error.kind() != ErrorKind::AlreadyExists => Err(write_error(name)(error)),
             Ok(()) | Err(_) => Ok(()),
         }
     }
 
-    fn replace(&mut self, name: &str, text: &str) -> Result<(), Trouble> {
-        put(name, text).map_err(trouble(name))
+    fn replace(&mut self, name: &str, text: &str) -> Result<(), FileAccessError> {
+        write_file(name, text).map_err(write_error(name))
     }
 
-    fn put_away(&mut self, name: &str) -> Result<Option<String>, Trouble> {
-        put_away(name)
+    fn put_away(&mut self, name: &str) -> Result<Option<String>, FileAccessError> {
+        back_up(name)
     }
 }
 
-/// Lays out what is not there yet: the start and the task.
-pub(in crate::cli) fn lay_out(exercise: &Exercise) -> Result<(), Trouble> {
-    hosting::lay_out(exercise, &mut Folder::of(exercise))
+/// Creates the starter and task files that do not exist yet.
+pub(in crate::cli) fn create_files(exercise: &Exercise) -> Result<(), FileAccessError> {
+    hosting::lay_out(exercise, &mut WorkspaceDir::for_exercise(exercise))
 }
 
-/// The start again; what the learner had is kept under another name, which is returned.
-pub(in crate::cli) fn reset(exercise: &Exercise) -> Result<Option<String>, Trouble> {
-    // Another window may be between comparing the journal and writing it.
+/// Restores the starter files. Returns the name of the backup of the learner's version.
+pub(in crate::cli) fn reset(exercise: &Exercise) -> Result<Option<String>, FileAccessError> {
+    // Another process may have compared the journal but not yet written it.
     let lock = exercise.incident.as_ref().and_then(|_| atomic_write::lock().ok());
-    let kept = hosting::put_away_work(exercise, &mut Folder::of(exercise))?;
+    let backup = hosting::put_away_work(exercise, &mut WorkspaceDir::for_exercise(exercise))?;
     drop(lock);
-    lay_out(exercise)?;
-    Ok(kept)
+    create_files(exercise)?;
+    Ok(backup)
 }
 
-/// Gives a file another name, which is returned; nothing where there is none.
-pub(in crate::cli) fn put_away(name: &str) -> Result<Option<String>, Trouble> {
-    match inside(name).and_then(|path| renamed(path, &format!("{name}.eski"))) {
+/// Renames a file to a backup name and returns that name, or `None` if the file does not exist.
+pub(in crate::cli) fn back_up(name: &str) -> Result<Option<String>, FileAccessError> {
+    match checked_path(name).and_then(|path| rename_unique(path, &format!("{name}.eski"))) {
         Ok(old) => Ok(Some(old)),
-        Err(why) if why.kind() == ErrorKind::NotFound => Ok(None),
-        Err(why) => Err(trouble(name)(why)),
+        Err(error) if error.kind() == ErrorKind::NotFound => Ok(None),
+        Err(error) => Err(write_error(name)(error)),
     }
 }
 
-/// Renames a file to `wanted`, numbered if that name is taken; gives the new name.
-pub(super) fn renamed(path: &Path, wanted: &str) -> std::io::Result<String> {
+/// Renames a file to `target`, adding a number if that name is taken. Returns the new name.
+pub(super) fn rename_unique(path: &Path, target: &str) -> std::io::Result<String> {
     std::fs::symlink_metadata(path)?;
-    let (mut name, mut number) = (wanted.to_owned(), 1_u64);
+    let (mut name, mut number) = (target.to_owned(), 1_u64);
     loop {
         match atomic_write::rename(path, Path::new(&name)) {
-            Err(why) if why.kind() == ErrorKind::AlreadyExists => number += 1,
-            done => return done.map(|()| name),
+            Err(error) if error.kind() == ErrorKind::AlreadyExists => number += 1,
+            result => return result.map(|()| name),
         }
-        name = format!("{wanted}-{number}");
+        name = format!("{target}-{number}");
     }
 }
 
-/// What lies where the progress is kept.
-enum Kept {
-    /// Nothing.
-    Nothing,
-    /// A progress.
-    Known(Progress),
-    /// A file that cannot be read as one.
-    Broken,
+/// The state of the progress file.
+enum StoredProgress {
+    Missing,
+    Valid(Progress),
+    Corrupt,
 }
 
-/// Reads the progress as it is on the disk now.
-fn kept() -> Result<Kept, Trouble> {
-    let bytes = match crate::cli::read_text_file::read(PROGRESS).map(String::into_bytes) {
+fn read_progress() -> Result<StoredProgress, FileAccessError> {
+    let bytes = match crate::cli::read_text_file::read(PROGRESS_FILE).map(String::into_bytes) {
         Ok(bytes) => bytes,
-        Err(why) if why.kind() == ErrorKind::NotFound => return Ok(Kept::Nothing),
-        Err(why) => return Err(unreadable(PROGRESS, why)),
+        Err(error) if error.kind() == ErrorKind::NotFound => return Ok(StoredProgress::Missing),
+        Err(error) => return Err(read_error(PROGRESS_FILE, error)),
     };
-    refuse_progress(PROGRESS, &bytes)?;
+    check_progress_version(PROGRESS_FILE, &bytes)?;
     let text = String::from_utf8(bytes).ok();
-    let known = text.and_then(|text| parse(PROGRESS, &text).value);
-    Ok(known.map_or(Kept::Broken, Kept::Known))
+    let stored = text.and_then(|text| parse(PROGRESS_FILE, &text).value);
+    Ok(stored.map_or(StoredProgress::Corrupt, StoredProgress::Valid))
 }
 
-/// Puts a progress that cannot be read aside, under a name that no file has; gives the name.
-fn set_aside(_lock: &atomic_write::Lock) -> Result<String, Trouble> {
-    renamed(Path::new(PROGRESS), &format!("{PROGRESS}{ASIDE}")).map_err(trouble(PROGRESS))
+/// Moves a corrupt progress file to an unused name and returns that name.
+fn back_up_corrupt_progress(_lock: &atomic_write::Lock) -> Result<String, FileAccessError> {
+    rename_unique(Path::new(PROGRESS_FILE), &format!("{PROGRESS_FILE}{CORRUPT_SUFFIX}"))
+        .map_err(write_error(PROGRESS_FILE))
 }
 
-/// The progress on the disk; where it cannot be read, an empty one and the name under which the
-/// file was set aside.
-pub(in crate::cli) fn readable() -> Result<(Progress, Option<String>), Trouble> {
+/// Loads the progress. If the file is corrupt, returns empty progress and the name of its backup.
+pub(in crate::cli) fn load_or_recover() -> Result<(Progress, Option<String>), FileAccessError> {
     // Reading takes no lock, so that it works in a read-only folder and creates nothing.
-    match kept()? {
-        Kept::Nothing => Ok((Progress::default(), None)),
-        Kept::Known(progress) => Ok((progress, None)),
-        Kept::Broken => readable_under(&atomic_write::lock().map_err(trouble(PROGRESS))?),
+    match read_progress()? {
+        StoredProgress::Missing => Ok((Progress::default(), None)),
+        StoredProgress::Valid(progress) => Ok((progress, None)),
+        StoredProgress::Corrupt => {
+            load_or_recover_locked(&atomic_write::lock().map_err(write_error(PROGRESS_FILE))?)
+        }
     }
 }
 
-fn readable_under(lock: &atomic_write::Lock) -> Result<(Progress, Option<String>), Trouble> {
-    match kept()? {
-        Kept::Nothing => Ok((Progress::default(), None)),
-        Kept::Known(progress) => Ok((progress, None)),
-        Kept::Broken => Ok((Progress::default(), Some(set_aside(lock)?))),
+fn load_or_recover_locked(
+    lock: &atomic_write::Lock,
+) -> Result<(Progress, Option<String>), FileAccessError> {
+    match read_progress()? {
+        StoredProgress::Missing => Ok((Progress::default(), None)),
+        StoredProgress::Valid(progress) => Ok((progress, None)),
+        StoredProgress::Corrupt => Ok((Progress::default(), Some(back_up_corrupt_progress(lock)?))),
     }
 }
 
-/// The progress so far, or the user's if this folder has none. A file that cannot be read is set
-/// aside, which is said and given back, for those who see a whole screen only.
-pub(in crate::cli) fn progress(screen: &mut Screen) -> Result<(Progress, Option<String>), Exit> {
-    let (mut progress, aside) = readable().map_err(|it| it.told(screen))?;
-    if !atomic_write::is_taken(Path::new(PROGRESS)) {
+/// Loads this directory's progress, or else the user's. A corrupt file is backed up; the warning is printed
+/// and also returned for the dashboard.
+pub(in crate::cli) fn load_progress(
+    screen: &mut CliScreen,
+) -> Result<(Progress, Option<String>), CliExit> {
+    let (mut progress, backup) = load_or_recover().map_err(|error| error.report(screen))?;
+    if !atomic_write::is_taken(Path::new(PROGRESS_FILE)) {
         progress = user_data::progress();
     }
-    let told = aside.map(|aside| {
-        Course::SetAside.fill(screen.lang, &[("file", PROGRESS), ("aside", aside.as_str())])
+    let warning = backup.map(|backup| {
+        Course::SetAside.fill(screen.lang, &[("file", PROGRESS_FILE), ("aside", backup.as_str())])
     });
-    if let Some(told) = &told {
-        screen.complain(told);
+    if let Some(warning) = &warning {
+        screen.error(warning);
     }
-    Ok((progress, told))
+    Ok((progress, warning))
 }
 
-/// The files that were set aside, the oldest name first.
-pub(in crate::cli) fn asides() -> Result<Vec<String>, Trouble> {
-    let path = Path::new(PROGRESS);
-    let (folder, lead) = (path.parent().unwrap_or(path), format!("{PROGRESS}{ASIDE}"));
+/// The backups of corrupt progress files, oldest first.
+pub(in crate::cli) fn corrupt_backups() -> Result<Vec<String>, FileAccessError> {
+    let path = Path::new(PROGRESS_FILE);
+    let (folder, prefix) =
+        (path.parent().unwrap_or(path), format!("{PROGRESS_FILE}{CORRUPT_SUFFIX}"));
     let entries = match std::fs::read_dir(folder) {
         Ok(entries) => entries,
-        Err(why) if why.kind() == ErrorKind::NotFound => return Ok(Vec::new()),
-        Err(why) => return Err(unreadable(&folder.display().to_string(), why)),
+        Err(error) if error.kind() == ErrorKind::NotFound => return Ok(Vec::new()),
+        Err(error) => return Err(read_error(&folder.display().to_string(), error)),
     };
-    let mut found: Vec<(u64, String)> = Vec::new();
+    let mut backups: Vec<(u64, String)> = Vec::new();
     for entry in entries {
-        let entry = entry.map_err(|why| unreadable(PROGRESS, why))?;
+        let entry = entry.map_err(|error| read_error(PROGRESS_FILE, error))?;
         let name = format!("{}/{}", folder.display(), entry.file_name().to_string_lossy());
-        let number = match name.strip_prefix(&lead) {
+        let number = match name.strip_prefix(&prefix) {
             Some("") => Some(1),
             Some(rest) => rest.strip_prefix('-').and_then(|number| number.parse().ok()),
             None => None,
         };
-        found.extend(number.map(|number| (number, name)));
+        backups.extend(number.map(|number| (number, name)));
     }
-    found.sort_unstable();
-    Ok(found.into_iter().map(|(_, name)| name).collect())
+    backups.sort_unstable();
+    Ok(backups.into_iter().map(|(_, name)| name).collect())
 }
 
-/// The bytes of a file.
-pub(in crate::cli) fn bytes(name: &str) -> Result<Vec<u8>, Trouble> {
+pub(in crate::cli) fn read_bytes(name: &str) -> Result<Vec<u8>, FileAccessError> {
     crate::cli::read_text_file::read(name)
         .map(String::into_bytes)
-        .map_err(|why| unreadable(name, why))
+        .map_err(|error| read_error(name, error))
 }
 
-/// Whether the learner has written something into the file of an exercise: it is there, and it is
-/// not the start, whatever an editor does to the ends of its lines.
+/// Whether the exercise's file exists and differs from the starter, ignoring line endings.
 pub(in crate::cli) fn is_edited(exercise: &Exercise) -> bool {
-    let text = exercise.learner_text(&Shelf::new(exercise.lang));
+    let text = exercise.learner_text(&InputSources::new(exercise.lang));
     !text.is_empty() && !exercise.is_start(&text)
 }
 
-/// The reader's own keys. What is wrong with their file is said and given back, for those who see a
-/// whole screen only; then the keys are those of the table.
-pub(in crate::cli) fn keys(screen: &mut Screen) -> (Keymap, Option<String>) {
+/// Loads the user's key bindings. On an error the defaults are used; the message is printed and also returned
+/// for the dashboard.
+pub(in crate::cli) fn load_keymap(screen: &mut CliScreen) -> (Keymap, Option<String>) {
     let lang = screen.lang;
-    let text = match crate::cli::read_text_file::read(KEYS) {
+    let text = match crate::cli::read_text_file::read(KEYS_FILE) {
         Ok(text) => text,
-        Err(why) if why.kind() == ErrorKind::NotFound => return (Keymap::default(), None),
-        Err(why) => {
-            let trouble = unreadable(KEYS, why);
-            trouble.told(screen);
-            return (Keymap::default(), Some(trouble.text(lang)));
+        Err(error) if error.kind() == ErrorKind::NotFound => return (Keymap::default(), None),
+        Err(error) => {
+            let failure = read_error(KEYS_FILE, error);
+            failure.report(screen);
+            return (Keymap::default(), Some(failure.text(lang)));
         }
     };
-    let loaded = key_bindings_parser::parse(KEYS, &text);
+    let loaded = key_bindings_parser::parse(KEYS_FILE, &text);
     if let Some(keys) = loaded.value {
         return (keys, None);
     }
     show_errors(&loaded.diagnostics, &loaded.files, false, screen);
-    let first = loaded.diagnostics.first().map(|one| in_one_line(one, &loaded.files, lang));
-    let args = [("file", KEYS.to_owned()), ("why", first.unwrap_or_default())];
+    let first =
+        loaded.diagnostics.first().map(|diagnostic| in_one_line(diagnostic, &loaded.files, lang));
+    let args = [("file", KEYS_FILE.to_owned()), ("why", first.unwrap_or_default())];
     (Keymap::default(), Some(Talk::DefaultKeys.fill(lang, &args)))
 }
 
-/// Changes the progress as it is on the disk now. Other programs wait meanwhile, so that none
-/// writes over what another has added.
-fn update(change: impl FnOnce(&mut Progress)) -> Result<(), Trouble> {
-    let lock = atomic_write::lock().map_err(trouble(PROGRESS))?;
-    let (mut known, _) = readable_under(&lock)?;
-    change(&mut known);
-    if !atomic_write::is_taken(Path::new(PROGRESS)) {
-        known.take_all_better(&user_data::progress());
+/// Updates the progress file under the lock, so that concurrent processes do not overwrite each other's
+/// changes.
+fn update(change: impl FnOnce(&mut Progress)) -> Result<(), FileAccessError> {
+    let lock = atomic_write::lock().map_err(write_error(PROGRESS_FILE))?;
+    let (mut stored, _) = load_or_recover_locked(&lock)?;
+    change(&mut stored);
+    if !atomic_write::is_taken(Path::new(PROGRESS_FILE)) {
+        stored.take_all_better(&user_data::progress());
     }
-    let written = put(PROGRESS, &known.to_text()).map_err(trouble(PROGRESS));
-    // The data folder may be this very one, and its lock is not reentrant.
+    let written = write_file(PROGRESS_FILE, &stored.to_text()).map_err(write_error(PROGRESS_FILE));
+    // The data directory may be this directory, and the lock is not reentrant.
     drop(lock);
-    user_data::keep_progress(&known);
+    user_data::save_progress(&stored);
     written
 }
 
 /// Merges the record of one exercise into the progress on the disk.
-pub(in crate::cli) fn save_one(progress: &Progress, id: &str) -> Result<(), Trouble> {
-    update(|known| hosting::merge_record(known, progress, id))
+pub(in crate::cli) fn save_record(progress: &Progress, id: &str) -> Result<(), FileAccessError> {
+    update(|stored| hosting::merge_record(stored, progress, id))
 }
 
-/// Writes these records into the progress as it is on the disk now, wherever they are better.
-pub(in crate::cli) fn save_better(progress: &Progress) -> Result<(), Trouble> {
-    update(|known| known.take_all_better(progress))
+/// Merges these records into the progress file, keeping the better of each.
+pub(in crate::cli) fn merge_progress(progress: &Progress) -> Result<(), FileAccessError> {
+    update(|stored| stored.take_all_better(progress))
 }
 
-/// Replaces a file below the current folder, whole or not at all.
+/// Atomically replaces a file under the current directory.
 ///
-/// Errors: it cannot be written.
-pub(in crate::cli) fn put(name: &str, text: &str) -> std::io::Result<()> {
-    atomic_write::replace(inside(name)?, text.as_bytes())
+/// Errors: the file cannot be written.
+pub(in crate::cli) fn write_file(name: &str, text: &str) -> std::io::Result<()> {
+    atomic_write::replace(checked_path(name)?, text.as_bytes())
 }
 
-/// The path of a name that was built from the id of an exercise.
-fn inside(name: &str) -> std::io::Result<&Path> {
+/// Rejects a name, derived from an exercise id, that would escape the current directory.
+fn checked_path(name: &str) -> std::io::Result<&Path> {
     if atomic_write::stays_inside(name) {
         Ok(Path::new(name))
     } else {
@@ -269,16 +270,16 @@ fn inside(name: &str) -> std::io::Result<&Path> {
     }
 }
 
-/// As [`progress`], for the dashboard, which plays scenarios without a progress too: one of a
+/// As [`load_progress`], for the dashboard, which plays scenarios without a progress too: one of a
 /// later version is only a warning.
 pub(in crate::cli) fn progress_or_warning(
-    screen: &mut Screen,
-) -> Result<(Progress, Option<String>), Exit> {
-    let bytes = bytes(PROGRESS).unwrap_or_default();
-    let Err(refused) = refuse_progress(PROGRESS, &bytes) else {
-        return progress(screen);
+    screen: &mut CliScreen,
+) -> Result<(Progress, Option<String>), CliExit> {
+    let bytes = read_bytes(PROGRESS_FILE).unwrap_or_default();
+    let Err(error) = check_progress_version(PROGRESS_FILE, &bytes) else {
+        return load_progress(screen);
     };
-    let warning = refused.text(screen.lang);
-    screen.complain(&warning);
+    let warning = error.text(screen.lang);
+    screen.error(&warning);
     Ok((Progress::default(), Some(warning)))
 }

@@ -1,4 +1,4 @@
-//! The progress in the lessons on disk: `.prova/dersler.ron`, and its copy among the user's data.
+//! Stores lesson progress in `.prova/dersler.ron`, with a copy in the user's data directory.
 
 use std::path::Path;
 
@@ -6,40 +6,40 @@ use crate::course::lesson_progress::LessonProgress;
 use crate::dashboard::hosting::LESSONS;
 
 use crate::cli::exercises::user_data;
-use crate::cli::output::file_error::{Trouble, trouble};
+use crate::cli::output::file_error::{FileAccessError, write_error};
 use crate::cli::read_text_file;
 
-const NAME: &str = "dersler.ron";
+const FILE_NAME: &str = "dersler.ron";
 
-fn of(path: &Path) -> Option<LessonProgress> {
+fn read_from(path: &Path) -> Option<LessonProgress> {
     LessonProgress::parse(&read_text_file::read(path).ok()?)
 }
 
-fn copied() -> LessonProgress {
-    user_data::copy(NAME).and_then(|path| of(&path)).unwrap_or_default()
+fn read_user_copy() -> LessonProgress {
+    user_data::copy_path(FILE_NAME).and_then(|path| read_from(&path)).unwrap_or_default()
 }
 
 /// The progress of this folder, or the user's if the folder has none that can be read.
 pub(in crate::cli) fn read() -> LessonProgress {
-    of(Path::new(LESSONS)).unwrap_or_else(copied)
+    read_from(Path::new(LESSONS)).unwrap_or_else(read_user_copy)
 }
 
-/// Merges a progress into both files.
+/// Merges `progress` into both files.
 ///
 /// Errors: the folder's file cannot be written.
-pub(in crate::cli) fn save(own: &LessonProgress) -> Result<(), Trouble> {
-    let mut merged = own.clone();
-    let written = user_data::update(Path::new(LESSONS), LessonProgress::parse, |known| {
-        merged = known.unwrap_or_else(copied);
-        merged.take(own);
+pub(in crate::cli) fn save(progress: &LessonProgress) -> Result<(), FileAccessError> {
+    let mut merged = progress.clone();
+    let written = user_data::update(Path::new(LESSONS), LessonProgress::parse, |stored| {
+        merged = stored.unwrap_or_else(read_user_copy);
+        merged.take(progress);
         merged.to_text()
     });
-    if let Some(path) = user_data::copy(NAME) {
-        let _ = user_data::update(&path, LessonProgress::parse, |known| {
-            let mut known = known.unwrap_or_default();
-            known.take(&merged);
-            known.to_text()
+    if let Some(path) = user_data::copy_path(FILE_NAME) {
+        let _ = user_data::update(&path, LessonProgress::parse, |stored| {
+            let mut stored = stored.unwrap_or_default();
+            stored.take(&merged);
+            stored.to_text()
         });
     }
-    written.map_err(trouble(LESSONS))
+    written.map_err(write_error(LESSONS))
 }

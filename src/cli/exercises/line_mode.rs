@@ -1,7 +1,7 @@
 //! The line mode of `prova learn`, for plain terminals, screen readers and pipes: every save is
 //! graded, and commands are a letter or a word followed by Enter.
 //!
-//! What can be typed stands in one table; the help and the answer to anything else come from it.
+//! One table defines all commands. The help and the message for unknown input are generated from it.
 
 use std::io::BufRead as _;
 use std::sync::mpsc::{Receiver, RecvTimeoutError, channel};
@@ -19,155 +19,153 @@ use crate::texts::learn_line_mode::Learn;
 use crate::texts::learner_program::Program;
 
 use crate::cli::exercises::incident_shell;
-use crate::cli::exercises::learn_subcommands::{self, Asked};
-use crate::cli::exit_codes::Exit;
-use crate::cli::output::console::{Paint, Screen};
+use crate::cli::exercises::learn_subcommands::{self, GradingOptions};
+use crate::cli::exit_codes::CliExit;
+use crate::cli::output::console::{CliScreen, Paint};
 use crate::cli::{exercises::learner_workspace, exercises::watcher};
 
-/// How often the learner's file is looked at.
-const LOOK_EVERY: Duration = Duration::from_millis(300);
+/// How often the learner's file is checked for changes.
+const POLL_INTERVAL: Duration = Duration::from_millis(300);
 
-/// What a line asks for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Deed {
-    /// One hint more.
+enum LineAction {
     Hint,
-    /// The task again.
     Task,
-    /// The verdict again.
     Verdict,
-    /// All exercises.
     List,
-    /// The next open exercise.
     Next,
-    /// The start again.
     Reset,
-    /// The solution.
     Solution,
-    /// What can be typed.
     Help,
-    /// The end.
     Quit,
 }
 
-/// Something that can be typed.
-struct Command {
-    deed: Deed,
-    /// Its letters, the one that is shown first.
-    letters: &'static [&'static str],
-    /// Its word; the words of both languages are understood.
+struct LineCommand {
+    action: LineAction,
+    /// The single-letter shortcuts. The first is the one displayed.
+    shortcuts: &'static [&'static str],
+    /// The command's name, which is accepted in both languages.
     word: Learn,
-    /// What it does.
     help: Learn,
 }
 
 const fn command(
-    deed: Deed,
-    letters: &'static [&'static str],
+    action: LineAction,
+    shortcuts: &'static [&'static str],
     word: Learn,
     help: Learn,
-) -> Command {
-    Command { deed, letters, word, help }
+) -> LineCommand {
+    LineCommand { action, shortcuts, word, help }
 }
 
-/// Everything that can be typed, in the order of the help.
-const COMMANDS: [Command; 9] = [
-    command(Deed::Hint, &["h"], Learn::HintWord, Learn::HintHelp),
-    command(Deed::Task, &["t", "g"], Learn::TaskWord, Learn::TaskHelp),
-    command(Deed::Verdict, &["v"], Learn::VerdictWord, Learn::VerdictHelp),
-    command(Deed::Next, &["n"], Learn::NextWord, Learn::NextHelp),
-    command(Deed::List, &["l"], Learn::ListWord, Learn::ListHelp),
-    command(Deed::Solution, &["s"], Learn::SolutionWord, Learn::SolutionHelp),
-    command(Deed::Reset, &["r"], Learn::ResetWord, Learn::ResetHelp),
-    command(Deed::Help, &["?"], Learn::HelpWord, Learn::HelpHelp),
-    command(Deed::Quit, &["q"], Learn::QuitWord, Learn::QuitHelp),
+/// All commands, in the order of the help.
+const COMMANDS: [LineCommand; 9] = [
+    command(LineAction::Hint, &["h"], Learn::HintWord, Learn::HintHelp),
+    command(LineAction::Task, &["t", "g"], Learn::TaskWord, Learn::TaskHelp),
+    command(LineAction::Verdict, &["v"], Learn::VerdictWord, Learn::VerdictHelp),
+    command(LineAction::Next, &["n"], Learn::NextWord, Learn::NextHelp),
+    command(LineAction::List, &["l"], Learn::ListWord, Learn::ListHelp),
+    command(LineAction::Solution, &["s"], Learn::SolutionWord, Learn::SolutionHelp),
+    command(LineAction::Reset, &["r"], Learn::ResetWord, Learn::ResetHelp),
+    command(LineAction::Help, &["?"], Learn::HelpWord, Learn::HelpHelp),
+    command(LineAction::Quit, &["q"], Learn::QuitWord, Learn::QuitHelp),
 ];
 
-/// What a line means; an empty one asks for the verdict.
-fn meant(line: &str) -> Option<Deed> {
-    let said = fold(line.trim());
-    if said.is_empty() || said == "check" {
-        return Some(Deed::Verdict);
+/// Parses an input line. An empty line requests the verdict.
+fn parse_action(line: &str) -> Option<LineAction> {
+    let input = fold(line.trim());
+    if input.is_empty() || input == "check" {
+        return Some(LineAction::Verdict);
     }
-    let is = |word: Learn| [Lang::Tr, Lang::En].iter().any(|lang| fold(word.text(*lang)) == said);
-    let fits = |one: &&Command| one.letters.contains(&said.as_str()) || is(one.word);
-    COMMANDS.iter().find(fits).map(|one| one.deed)
+    let matches_word =
+        |word: Learn| [Lang::Tr, Lang::En].iter().any(|lang| fold(word.text(*lang)) == input);
+    let is_match = |command: &&LineCommand| {
+        command.shortcuts.contains(&input.as_str()) || matches_word(command.word)
+    };
+    COMMANDS.iter().find(is_match).map(|command| command.action)
 }
 
-/// The exercise that comes next: the first open one behind this, or else before it.
+/// The first open exercise after `id`, wrapping around at the end.
 fn next_open(id: &str, progress: &Progress) -> Option<&'static str> {
     let ids = embedded_assets::exercise_ids();
-    let behind = ids.iter().position(|one| *one == id).map_or(0, |at| at + 1);
-    let round = ids.iter().cycle().skip(behind).take(ids.len());
-    let open = |one: &&str| !matches!(progress.state(one), State::Done | State::Skipped);
-    round.copied().filter(|one| *one != id).find(open)
+    let start = ids.iter().position(|other| *other == id).map_or(0, |at| at + 1);
+    let rotated = ids.iter().cycle().skip(start).take(ids.len());
+    let is_open = |other: &&str| !matches!(progress.state(other), State::Done | State::Skipped);
+    rotated.copied().filter(|other| *other != id).find(is_open)
 }
 
-/// An exercise that is worked on line by line.
-pub(in crate::cli) struct Sitting<'p> {
+/// An exercise session in line mode.
+pub(in crate::cli) struct LineModeSession<'p> {
     exercise: Exercise,
     progress: &'p mut Progress,
-    /// The save that was judged last.
-    judged: Option<watcher::Mark>,
-    exit: Exit,
-    /// Who types is a person: to look in and leave is no failure.
-    person: bool,
-    /// The line before asked to begin again: once more, and it is done.
-    sure: bool,
+    /// The file version that was graded last.
+    last_graded: Option<watcher::FileStamp>,
+    exit: CliExit,
+    /// Whether input comes from a terminal, where quitting without an attempt is not a failure.
+    is_interactive: bool,
+    /// Whether the previous line requested a reset, which a repetition confirms.
+    confirm_reset: bool,
 }
 
-impl<'p> Sitting<'p> {
-    /// Lays the exercise out, shows its task and judges what lies there.
+impl<'p> LineModeSession<'p> {
+    /// Creates the exercise's files, prints its task and grades the current state.
     ///
-    /// Errors: a file does not obey, or the exercise itself is wrong; after the complaint.
-    pub(in crate::cli) fn begin(
+    /// Errors: the exit code, after reporting a file error or an invalid exercise.
+    pub(in crate::cli) fn start(
         exercise: Exercise,
         progress: &'p mut Progress,
-        person: bool,
-        screen: &mut Screen,
-    ) -> Result<Sitting<'p>, Exit> {
-        let (judged, exit, sure) = (None, Exit::Fine, false);
-        let mut sitting = Sitting { exercise, progress, judged, exit, person, sure };
-        sitting.open(screen)?;
-        Ok(sitting)
+        is_interactive: bool,
+        screen: &mut CliScreen,
+    ) -> Result<LineModeSession<'p>, CliExit> {
+        let (last_graded, exit, confirm_reset) = (None, CliExit::Success, false);
+        let mut session = LineModeSession {
+            exercise,
+            progress,
+            last_graded,
+            exit,
+            is_interactive,
+            confirm_reset,
+        };
+        session.open(screen)?;
+        Ok(session)
     }
 
-    /// Reads lines and watches the file until the learner quits or the input ends; gives what
-    /// became of the last verdict.
+    /// Reads commands and watches the file until the learner quits or the input ends. Returns the exit code
+    /// of the last verdict.
     ///
-    /// Errors: as [`begin`](Sitting::begin).
-    pub(in crate::cli) fn listen(
+    /// Errors: as [`begin`](LineModeSession::start).
+    pub(in crate::cli) fn run(
         mut self,
         lines: &Receiver<String>,
-        screen: &mut Screen,
-    ) -> Result<Exit, Exit> {
+        screen: &mut CliScreen,
+    ) -> Result<CliExit, CliExit> {
         if self.exercise.incident.is_none() {
-            screen.wrapped("", Course::Watching.text(screen.lang), Paint::Plain, 2);
+            screen.write_wrapped("", Course::Watching.text(screen.lang), Paint::Plain, 2);
         }
         let mut ended = false;
         while !ended {
             screen.flush();
-            if screen.closed() {
+            if screen.is_closed() {
                 return Ok(self.exit);
             }
-            match lines.recv_timeout(LOOK_EVERY) {
+            match lines.recv_timeout(POLL_INTERVAL) {
                 Ok(line) if self.is_for_cluster(&line) => {
-                    incident_shell::line(&self.exercise, &line, lines.iter(), screen)?;
+                    incident_shell::run_line(&self.exercise, &line, lines.iter(), screen)?;
                 }
                 Ok(line) => {
-                    ended = self.obey(&line, screen)?;
+                    ended = self.handle_line(&line, screen)?;
                 }
                 Err(RecvTimeoutError::Disconnected) => ended = true,
                 Err(RecvTimeoutError::Timeout) => {}
             }
-            // A save just before the end is judged, too.
-            let now = watcher::modified(&self.exercise);
-            // While an editor replaces the file there is none for a moment.
-            // An incident is judged when that is asked for, and at the end of a script.
-            let is_due = self.exercise.incident.is_none() || ended && !self.person;
-            if is_due && now.is_some() && now != self.judged {
+            // A save just before the input ends is graded too.
+            let stamp = watcher::file_stamp(&self.exercise);
+            // The file is briefly missing while an editor replaces it. An incident is graded only on request
+            // and at the end of a script.
+            let is_due = self.exercise.incident.is_none() || ended && !self.is_interactive;
+            if is_due && stamp.is_some() && stamp != self.last_graded {
                 screen.line("");
-                self.judge(screen)?;
+                self.grade(screen)?;
             }
         }
         screen.flush();
@@ -176,69 +174,70 @@ impl<'p> Sitting<'p> {
 
     /// Whether a line is a command for the cluster of an incident.
     fn is_for_cluster(&self, line: &str) -> bool {
-        self.exercise.incident.is_some() && (line.trim().is_empty() || meant(line).is_none())
+        self.exercise.incident.is_some() && (line.trim().is_empty() || parse_action(line).is_none())
     }
 
-    /// Does what a line asks for; true when it asks for the end.
-    fn obey(&mut self, line: &str, screen: &mut Screen) -> Result<bool, Exit> {
-        let sure = std::mem::take(&mut self.sure);
-        let Some(deed) = meant(line) else {
-            let can = COMMANDS.iter().filter_map(|one| {
-                Some(format!("{} {}", one.letters.first()?, one.word.text(screen.lang)))
+    /// Executes one input line. Returns `true` to quit.
+    fn handle_line(&mut self, line: &str, screen: &mut CliScreen) -> Result<bool, CliExit> {
+        let confirm_reset = std::mem::take(&mut self.confirm_reset);
+        let Some(action) = parse_action(line) else {
+            let usage = COMMANDS.iter().filter_map(|command| {
+                Some(format!("{} {}", command.shortcuts.first()?, command.word.text(screen.lang)))
             });
-            let args = [("commands", can.collect::<Vec<String>>().join(" · "))];
-            screen.complain(&Learn::NotKnown.fill(screen.lang, &args));
+            let args = [("commands", usage.collect::<Vec<String>>().join(" · "))];
+            screen.error(&Learn::NotKnown.fill(screen.lang, &args));
             return Ok(false);
         };
-        match deed {
-            Deed::Hint => {
-                learn_subcommands::hint(&self.exercise, self.progress, screen)?;
+        match action {
+            LineAction::Hint => {
+                learn_subcommands::print_next_hint(&self.exercise, self.progress, screen)?;
             }
-            Deed::Task => learn_subcommands::task(&self.exercise, screen),
-            Deed::Verdict => self.judge(screen)?,
-            Deed::List => learn_subcommands::list(self.progress, screen),
-            Deed::Next => self.next(screen)?,
-            Deed::Reset if sure => self.reset(screen)?,
-            Deed::Reset => {
-                self.sure = true;
+            LineAction::Task => learn_subcommands::print_task(&self.exercise, screen),
+            LineAction::Verdict => self.grade(screen)?,
+            LineAction::List => learn_subcommands::print_list(self.progress, screen),
+            LineAction::Next => self.next(screen)?,
+            LineAction::Reset if confirm_reset => self.reset(screen)?,
+            LineAction::Reset => {
+                self.confirm_reset = true;
                 let args = [("file", self.exercise.desk_files().join(", "))];
-                screen.wrapped("", &Learn::Sure.fill(screen.lang, &args), Paint::Plain, 2);
+                screen.write_wrapped("", &Learn::Sure.fill(screen.lang, &args), Paint::Plain, 2);
             }
-            Deed::Solution => {
-                learn_subcommands::solution(&self.exercise, self.progress, screen);
+            LineAction::Solution => {
+                learn_subcommands::print_solution(&self.exercise, self.progress, screen);
             }
-            Deed::Help => help(screen),
-            Deed::Quit => return Ok(true),
+            LineAction::Help => print_help(screen),
+            LineAction::Quit => return Ok(true),
         }
         Ok(false)
     }
 
-    fn open(&mut self, screen: &mut Screen) -> Result<(), Exit> {
-        learner_workspace::lay_out(&self.exercise).map_err(|it| it.told(screen))?;
-        learn_subcommands::task(&self.exercise, screen);
-        // Who has just come has not tried yet.
-        self.judged = watcher::modified(&self.exercise);
+    fn open(&mut self, screen: &mut CliScreen) -> Result<(), CliExit> {
+        learner_workspace::create_files(&self.exercise).map_err(|error| error.report(screen))?;
+        learn_subcommands::print_task(&self.exercise, screen);
+        // Opening an exercise does not count as an attempt.
+        self.last_graded = watcher::file_stamp(&self.exercise);
         if self.exercise.incident.is_some() {
             screen.line(Incidents::AtPrompt.text(screen.lang));
             screen.line(Incidents::InLines.text(screen.lang));
-            self.exit = Exit::Failed;
+            self.exit = CliExit::Failed;
         }
         if self.exercise.incident.is_none() || learner_workspace::is_edited(&self.exercise) {
-            self.judge(screen)?;
+            self.grade(screen)?;
         }
-        if self.person {
-            self.exit = Exit::Fine;
+        if self.is_interactive {
+            self.exit = CliExit::Success;
         }
         Ok(())
     }
 
-    fn judge(&mut self, screen: &mut Screen) -> Result<(), Exit> {
-        let now = watcher::modified(&self.exercise);
-        // To ask twice about one save is no second attempt.
-        let asked = Asked { counts: now != self.judged, lines: true };
-        self.judged = now;
-        self.exit = learn_subcommands::judged(&self.exercise, self.progress, asked, screen)?;
-        if self.exit == Exit::Fine {
+    fn grade(&mut self, screen: &mut CliScreen) -> Result<(), CliExit> {
+        let stamp = watcher::file_stamp(&self.exercise);
+        // Grading the same save twice counts as one attempt.
+        let options = GradingOptions { is_attempt: stamp != self.last_graded, line_mode: true };
+        self.last_graded = stamp;
+        self.exit =
+            learn_subcommands::grade_and_save(&self.exercise, self.progress, options, screen)?;
+        if self.exit == CliExit::Success {
             let text = match next_open(&self.exercise.id, self.progress) {
                 Some(id) => Learn::NextOffer.fill(screen.lang, &[("id", id)]),
                 None => Course::AllDone.text(screen.lang).to_owned(),
@@ -248,10 +247,10 @@ impl<'p> Sitting<'p> {
         Ok(())
     }
 
-    fn next(&mut self, screen: &mut Screen) -> Result<(), Exit> {
+    fn next(&mut self, screen: &mut CliScreen) -> Result<(), CliExit> {
         let Some(id) = next_open(&self.exercise.id, self.progress) else {
-            let open = self.progress.state(&self.exercise.id) != State::Done;
-            let text = if open {
+            let is_open = self.progress.state(&self.exercise.id) != State::Done;
+            let text = if is_open {
                 Learn::NoOther.text(screen.lang)
             } else {
                 Course::AllDone.text(screen.lang)
@@ -259,7 +258,7 @@ impl<'p> Sitting<'p> {
             screen.line(text);
             return Ok(());
         };
-        let next = learn_subcommands::open(id, screen)?;
+        let next = learn_subcommands::load_exercise(id, screen)?;
         if next.program.is_some() {
             screen.line(&Program::InTerminal.fill(screen.lang, &[("id", id)]));
             return Ok(());
@@ -269,32 +268,31 @@ impl<'p> Sitting<'p> {
         self.open(screen)
     }
 
-    fn reset(&mut self, screen: &mut Screen) -> Result<(), Exit> {
+    fn reset(&mut self, screen: &mut CliScreen) -> Result<(), CliExit> {
         learn_subcommands::reset(&self.exercise, screen)?;
-        // The start is no attempt; it is judged when it is saved or asked about.
-        self.judged = watcher::modified(&self.exercise);
+        // The starter file is not an attempt. It is graded when saved or on request.
+        self.last_graded = watcher::file_stamp(&self.exercise);
         Ok(())
     }
 }
 
-/// Every command with its letters, its word and what it does.
-fn help(screen: &mut Screen) {
+fn print_help(screen: &mut CliScreen) {
     let lang = screen.lang;
-    for one in &COMMANDS {
-        let head = format!("  {:<6}{:<10}", one.letters.join(", "), one.word.text(lang));
-        screen.wrapped(&head, one.help.text(lang), Paint::Plain, 18);
+    for command in &COMMANDS {
+        let head = format!("  {:<6}{:<10}", command.shortcuts.join(", "), command.word.text(lang));
+        screen.write_wrapped(&head, command.help.text(lang), Paint::Plain, 18);
     }
 }
 
-/// The lines that are typed or come through a pipe.
+/// Reads lines from stdin on a background thread.
 #[expect(
     clippy::disallowed_methods,
     reason = "a face may wait for a person on a thread of its own"
 )]
-pub(in crate::cli) fn stdin() -> Receiver<String> {
+pub(in crate::cli) fn spawn_stdin_reader() -> Receiver<String> {
     let (sender, receiver) = channel();
     std::thread::spawn(move || {
-        // Letters of another code page make an unknown line, and do not end the input.
+        // Invalid UTF-8 becomes an unknown command instead of ending the input.
         for line in std::io::stdin().lock().split(b'\n').map_while(Result::ok) {
             if sender.send(String::from_utf8_lossy(&line).into_owned()).is_err() {
                 return;
@@ -309,46 +307,46 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_letter_and_the_words_of_both_languages_mean_the_same() {
-        let rows: [(&[&str], Deed); 9] = [
-            (&["h", "H", "ipucu", "İPUCU", "hint"], Deed::Hint),
-            (&["t", "g", "görev", "gorev", "GÖREV", "task"], Deed::Task),
-            (&["v", "", "  ", "\r", "denetle", "verdict"], Deed::Verdict),
-            (&["n", "sıradaki", "siradaki", "SIRADAKİ", "next"], Deed::Next),
-            (&["l", "liste", "LİSTE", "list"], Deed::List),
-            (&["s", "çözüm", "cozum", "solution"], Deed::Solution),
-            (&["r", "baştan", "reset"], Deed::Reset),
-            (&["?", "yardım", "YARDIM", "help"], Deed::Help),
-            (&["q", " Q \r", "çık", "cik", "quit"], Deed::Quit),
+    fn shortcuts_and_words_in_both_languages_parse_to_the_same_action() {
+        let rows: [(&[&str], LineAction); 9] = [
+            (&["h", "H", "ipucu", "İPUCU", "hint"], LineAction::Hint),
+            (&["t", "g", "görev", "gorev", "GÖREV", "task"], LineAction::Task),
+            (&["v", "", "  ", "\r", "denetle", "verdict"], LineAction::Verdict),
+            (&["n", "sıradaki", "siradaki", "SIRADAKİ", "next"], LineAction::Next),
+            (&["l", "liste", "LİSTE", "list"], LineAction::List),
+            (&["s", "çözüm", "cozum", "solution"], LineAction::Solution),
+            (&["r", "baştan", "reset"], LineAction::Reset),
+            (&["?", "yardım", "YARDIM", "help"], LineAction::Help),
+            (&["q", " Q \r", "çık", "cik", "quit"], LineAction::Quit),
         ];
-        for (lines, deed) in rows {
+        for (lines, action) in rows {
             for line in lines {
-                assert_eq!(meant(line), Some(deed), "{line:?}");
+                assert_eq!(parse_action(line), Some(action), "{line:?}");
             }
         }
         for line in ["x", "hh", "ipucu ver", "\u{1b}[A", "\u{fffd}"] {
-            assert_eq!(meant(line), None, "{line:?}");
+            assert_eq!(parse_action(line), None, "{line:?}");
         }
     }
 
     #[test]
     fn no_two_commands_share_a_letter_or_a_word() {
-        let mut all: Vec<String> = Vec::new();
-        for one in &COMMANDS {
-            all.extend(one.letters.iter().map(|letter| (*letter).to_owned()));
+        let mut names: Vec<String> = Vec::new();
+        for command in &COMMANDS {
+            names.extend(command.shortcuts.iter().map(|shortcut| (*shortcut).to_owned()));
             // A word may be spelt alike in both languages.
-            let mut words = [Lang::Tr, Lang::En].map(|lang| fold(one.word.text(lang))).to_vec();
+            let mut words = [Lang::Tr, Lang::En].map(|lang| fold(command.word.text(lang))).to_vec();
             words.dedup();
-            all.extend(words);
+            names.extend(words);
         }
-        let count = all.len();
-        all.sort_unstable();
-        all.dedup();
-        assert_eq!(all.len(), count, "{all:?}");
+        let count = names.len();
+        names.sort_unstable();
+        names.dedup();
+        assert_eq!(names.len(), count, "{names:?}");
     }
 
     #[test]
-    fn the_next_one_is_open_and_another_and_lies_behind_before_it_lies_before() {
+    fn next_open_skips_finished_exercises_and_wraps_around() {
         let ids = embedded_assets::exercise_ids();
         let mut progress = Progress::default();
         assert_eq!(next_open(ids[0], &progress), Some(ids[1]));

@@ -8,86 +8,95 @@ use crate::texts::dashboard::exercise_panel::Task;
 use crate::texts::incidents::Incidents;
 
 use crate::cli::number_format;
-use crate::cli::output::console::{Paint, Screen};
+use crate::cli::output::console::{CliScreen, Paint};
 
-/// Why it worked, and where it happens in real clusters.
-pub(super) fn debrief(exercise: &Exercise, verdict: &Verdict, screen: &mut Screen) {
+/// Prints why the solution works and how it applies to real clusters.
+pub(super) fn print_debrief(exercise: &Exercise, verdict: &Verdict, screen: &mut CliScreen) {
     let lang = screen.lang;
-    let (why, real) = (verdict.why(exercise, lang), exercise.debrief.real.text(lang));
-    for (key, text) in [(Task::WhyItWorked, why.as_str()), (Task::InRealClusters, real)] {
-        let head = screen.painted(key.text(lang), Paint::Bold);
+    let (explanation, real) = (verdict.why(exercise, lang), exercise.debrief.real.text(lang));
+    for (key, text) in [(Task::WhyItWorked, explanation.as_str()), (Task::InRealClusters, real)] {
+        let head = screen.styled(key.text(lang), Paint::Bold);
         screen.line(&format!("  {head}"));
-        screen.wrapped("    ", text, Paint::Plain, 4);
+        screen.write_wrapped("    ", text, Paint::Plain, 4);
     }
 }
 
-pub(super) fn seeds(exercise: &Exercise, (passed, first): (u64, Option<u64>), screen: &mut Screen) {
+pub(super) fn print_seed_results(
+    exercise: &Exercise,
+    (passed, failed_seed): (u64, Option<u64>),
+    screen: &mut CliScreen,
+) {
     let lang = screen.lang;
-    let all = MORE_SEEDS.count().to_string();
+    let total = MORE_SEEDS.count().to_string();
     let args = [
         ("id", exercise.id.clone()),
         ("passed", passed.to_string()),
-        ("all", all),
-        ("seed", first.map(|seed| seed.to_string()).unwrap_or_default()),
+        ("all", total),
+        ("seed", failed_seed.map(|seed| seed.to_string()).unwrap_or_default()),
     ];
-    let (key, paint) = match first {
+    let (key, paint) = match failed_seed {
         Some(_) => (Course::BrokenSeed, Paint::Bad),
         None if !exercise.has_seeds() => (Course::Passed, Paint::Good),
         None => (Course::PassedSeeds, Paint::Good),
     };
-    let text = screen.painted(&key.fill(lang, &args), paint);
+    let text = screen.styled(&key.fill(lang, &args), paint);
     screen.line(&text);
 }
 
-/// The verdict: the note of a known misconception first, then every line.
-pub(super) fn told(exercise: &Exercise, verdict: &Verdict, in_lines: bool, screen: &mut Screen) {
+/// Prints the verdict: the note on a known misconception, if any, then each check.
+pub(super) fn print_exercise_verdict(
+    exercise: &Exercise,
+    verdict: &Verdict,
+    line_mode: bool,
+    screen: &mut CliScreen,
+) {
     let lang = screen.lang;
     if !verdict.passed() {
-        let held = verdict.lines.iter().filter(|line| line.held).count();
+        let passed = verdict.lines.iter().filter(|line| line.held).count();
         let args = [
             ("id", exercise.id.clone()),
-            ("held", held.to_string()),
+            ("held", passed.to_string()),
             ("all", verdict.lines.len().to_string()),
         ];
-        let head = screen.painted(&Course::NotPassed.fill(lang, &args), Paint::Bad);
+        let head = screen.styled(&Course::NotPassed.fill(lang, &args), Paint::Bad);
         screen.line(&head);
     }
     if let Some((_, note)) = &verdict.note {
         let text = Course::Note.fill(lang, &[("note", note.as_str())]);
-        screen.wrapped("  ", &text, Paint::Warning, 4);
+        screen.write_wrapped("  ", &text, Paint::Warning, 4);
     }
     for line in &verdict.lines {
-        one(line, screen);
+        print_check(line, screen);
     }
-    let missed = verdict.lines.iter().filter(|line| !line.held).find_map(|line| line.at);
+    let failed_at = verdict.lines.iter().filter(|line| !line.held).find_map(|line| line.at);
     if exercise.has_stage() {
         let key = if exercise.incident.is_some() {
             Incidents::FromShell
         } else {
             Incidents::LookWithKubectl
         };
-        let is_at_prompt = in_lines && exercise.incident.is_some();
+        let is_at_prompt = line_mode && exercise.incident.is_some();
         if !verdict.passed() && !is_at_prompt {
             key.fill(lang, &[("id", &exercise.id)]).lines().for_each(|line| screen.line(line));
         }
-    } else if let (Some(at), false) = (missed, exercise.kind.answers()) {
+    } else if let (Some(at), false) = (failed_at, exercise.kind.answers()) {
         let args = [
             ("file", exercise.desk_file()),
             ("at", format!("{}ms", at.as_nanos().div_ceil(1_000_000))),
         ];
         let text = Course::GoThere.fill(lang, &args);
-        screen.wrapped("  ", &text, Paint::Plain, 4);
+        screen.write_wrapped("  ", &text, Paint::Plain, 4);
     }
 }
 
-fn one(line: &Line, screen: &mut Screen) {
+fn print_check(line: &Line, screen: &mut CliScreen) {
     let lang = screen.lang;
-    let sign = screen.mark(line.held);
+    let sign = screen.status_mark(line.held);
     let paint = if line.held { Paint::Plain } else { Paint::Bad };
     let at = line.at.filter(|_| line.held && line.sides.is_none());
     let at = at.map(|at| format!(" ({})", number_format::moment(lang, at))).unwrap_or_default();
-    screen.wrapped(&format!("  {sign} "), &format!("{}{at}", line.demand), paint, 4);
-    let mut detail = |text: String| screen.wrapped("      ", &text, Paint::Plain, 16);
+    screen.write_wrapped(&format!("  {sign} "), &format!("{}{at}", line.demand), paint, 4);
+    let mut detail = |text: String| screen.write_wrapped("      ", &text, Paint::Plain, 16);
     if line.sides.is_some() {
         detail(line.seen.clone());
         return;

@@ -1,8 +1,7 @@
 //! `prova learn --repair`: rebuilds the progress file from what is still readable.
 //!
-//! Three places are asked, in this order: the progress as it is, the files that were set aside,
-//! and the learner's own exercises. A record is taken only where it says more than the one that is
-//! known, so that repairing twice does nothing the second time, and repairing too early no harm.
+//! Three sources are used, in order: the current progress, the backups of corrupt files, and the learner's
+//! exercise files. A record replaces only a worse one, so repairing is idempotent and always safe.
 
 use crate::course::embedded_assets::{self, Desk};
 use crate::course::exercise_attempt::{MORE_SEEDS, first_seed};
@@ -17,156 +16,166 @@ use crate::texts::Lang;
 use crate::texts::course::Course;
 use crate::texts::learn_line_mode::Learn;
 
-use crate::cli::exercises::learn_subcommands::word;
-use crate::cli::exercises::learner_workspace::{self, PROGRESS};
-use crate::cli::exit_codes::Exit;
-use crate::cli::input_sources::Shelf;
-use crate::cli::output::console::{Paint, Screen};
+use crate::cli::exercises::learn_subcommands::state_label;
+use crate::cli::exercises::learner_workspace::{self, PROGRESS_FILE};
+use crate::cli::exit_codes::CliExit;
+use crate::cli::input_sources::InputSources;
+use crate::cli::output::console::{CliScreen, Paint};
 
-/// Where a record was found again.
-enum Origin {
-    /// In a file that was set aside.
-    Aside(String),
-    /// On the desk: the file of the exercise was judged.
-    Desk(String),
+/// The source of a recovered record.
+enum RecordSource {
+    /// The backup of a corrupt progress file.
+    Backup(String),
+    /// The learner's exercise file, which was regraded.
+    Workspace(String),
 }
 
-/// What is known so far.
 #[derive(Default)]
-struct Mended {
+struct RepairedProgress {
     progress: Progress,
-    /// By the ids of the records that are better than before.
-    from: OrderedMap<String, Origin>,
+    /// The source of each improved record, by exercise id.
+    origins: OrderedMap<String, RecordSource>,
     /// Ids of records that could not be read, and their file.
     lost: Vec<(String, String)>,
 }
 
-impl Mended {
-    /// Takes what a file that was set aside still holds.
+impl RepairedProgress {
+    /// Recovers the readable records from a backup.
     fn salvage(&mut self, name: &str, bytes: &[u8]) {
-        let found = salvage(name, bytes);
-        for (id, record) in found.progress.exercises {
+        let salvaged = salvage(name, bytes);
+        for (id, record) in salvaged.progress.exercises {
             if self.progress.take_better(&id, record) {
-                self.from.insert(id, Origin::Aside(name.to_owned()));
+                self.origins.insert(id, RecordSource::Backup(name.to_owned()));
             }
         }
-        self.progress.take_rest(&found.progress.rest);
-        self.lost.extend(found.lost.into_iter().map(|id| (id, name.to_owned())));
+        self.progress.take_rest(&salvaged.progress.rest);
+        self.lost.extend(salvaged.lost.into_iter().map(|id| (id, name.to_owned())));
     }
 
-    /// Looks at the learner's file of an exercise.
+    /// Recovers a record by grading the learner's file.
     ///
-    /// Errors: the exercise itself is wrong, and why.
-    fn look(&mut self, exercise: &Exercise, lang: Lang) -> Result<(), String> {
+    /// Errors: the exercise is invalid.
+    fn recover_from_workspace(&mut self, exercise: &Exercise, lang: Lang) -> Result<(), String> {
         let id = &exercise.id;
         if self.progress.state(id) == State::Done || !learner_workspace::is_edited(exercise) {
             return Ok(());
         }
-        let known = self.progress.exercises.get(id).cloned().unwrap_or_default();
-        if self.progress.take_better(id, looked(exercise, known, lang)?) {
-            self.from.insert(
+        let existing = self.progress.exercises.get(id).cloned().unwrap_or_default();
+        if self.progress.take_better(id, regrade(exercise, existing, lang)?) {
+            self.origins.insert(
                 id.clone(),
-                Origin::Desk(exercise.counted_files(&Shelf::new(lang)).join(", ")),
+                RecordSource::Workspace(
+                    exercise.counted_files(&InputSources::new(lang)).join(", "),
+                ),
             );
         }
         Ok(())
     }
 }
 
-/// Puts the progress together again.
+/// Rebuilds the progress file.
 ///
-/// Errors: a file that cannot be read or written, after the complaint.
-pub(in crate::cli) fn repair(screen: &mut Screen) -> Result<Exit, Exit> {
+/// Errors: the exit code, after reporting a file error.
+pub(in crate::cli) fn repair(screen: &mut CliScreen) -> Result<CliExit, CliExit> {
     let lang = screen.lang;
-    let (progress, aside) = learner_workspace::readable().map_err(|it| it.told(screen))?;
-    if let Some(aside) = aside {
-        screen.complain(&Learn::Aside.fill(lang, &[("file", PROGRESS), ("aside", aside.as_str())]));
+    let (progress, backup) =
+        learner_workspace::load_or_recover().map_err(|error| error.report(screen))?;
+    if let Some(backup) = backup {
+        screen.error(
+            &Learn::Aside.fill(lang, &[("file", PROGRESS_FILE), ("aside", backup.as_str())]),
+        );
     }
-    let mut mended = Mended { progress, ..Mended::default() };
-    let known = mended.progress.clone();
-    for name in learner_workspace::asides().map_err(|it| it.told(screen))? {
+    let mut repaired = RepairedProgress { progress, ..RepairedProgress::default() };
+    let existing = repaired.progress.clone();
+    for name in learner_workspace::corrupt_backups().map_err(|error| error.report(screen))? {
         let readable = |bytes: Vec<u8>| {
-            crate::cli::output::newer_format_files::refuse_progress(&name, &bytes).map(|()| bytes)
+            crate::cli::output::newer_format_files::check_progress_version(&name, &bytes)
+                .map(|()| bytes)
         };
-        match learner_workspace::bytes(&name).and_then(readable) {
-            Ok(bytes) => mended.salvage(&name, &bytes),
-            // The others may hold what this one does.
-            Err(trouble) => {
-                trouble.told(screen);
+        match learner_workspace::read_bytes(&name).and_then(readable) {
+            Ok(bytes) => repaired.salvage(&name, &bytes),
+            // Continue: other backups may have the same records.
+            Err(error) => {
+                error.report(screen);
             }
         }
     }
     for id in embedded_assets::exercise_ids() {
         let Some(exercise) = exercise(id).and_then(|loaded| loaded.value) else { continue };
-        if let Err(why) = mended.look(&exercise, lang) {
-            screen.complain(&format!("{id}: {}", Course::Broken.fill(lang, &[("why", why)])));
+        if let Err(error) = repaired.recover_from_workspace(&exercise, lang) {
+            screen.error(&format!("{id}: {}", Course::Broken.fill(lang, &[("why", error)])));
         }
     }
-    if !mended.from.is_empty() {
-        learner_workspace::save_better(&mended.progress).map_err(|it| it.told(screen))?;
+    if !repaired.origins.is_empty() {
+        learner_workspace::merge_progress(&repaired.progress)
+            .map_err(|error| error.report(screen))?;
     }
-    told(&mended, &known, screen);
-    Ok(Exit::Fine)
+    print_summary(&repaired, &existing, screen);
+    Ok(CliExit::Success)
 }
 
-/// The record that a file on the desk stands for: solved, or else at least tried.
-fn looked(exercise: &Exercise, known: Record, lang: Lang) -> Result<Record, String> {
-    let (disk, name) = (Shelf::new(lang), exercise.desk_file());
-    let fresh = known.state == State::New;
-    let state = if fresh { State::Tried } else { known.state };
+/// Derives a record from the learner's file: solved, or at least tried.
+fn regrade(exercise: &Exercise, existing: Record, lang: Lang) -> Result<Record, String> {
+    let (disk, name) = (InputSources::new(lang), exercise.desk_file());
+    let fresh = existing.state == State::New;
+    let state = if fresh { State::Tried } else { existing.state };
     let loaded = work(exercise, &name, &Desk { disk: &disk });
-    // A file that cannot be read was begun all the same.
-    let Some(own) = loaded.value else { return Ok(Record { state, ..known }) };
-    let verdict = judge(exercise, &own, first_seed(exercise), lang)?;
-    let more = if verdict.passed() { Some(more_seeds(exercise, &own, MORE_SEEDS)?) } else { None };
-    let solved = more.and_then(|(passed, first)| first.is_none().then_some(passed));
+    // An invalid file still shows that the exercise was started.
+    let Some(submission) = loaded.value else { return Ok(Record { state, ..existing }) };
+    let verdict = judge(exercise, &submission, first_seed(exercise), lang)?;
+    let seeds =
+        if verdict.passed() { Some(more_seeds(exercise, &submission, MORE_SEEDS)?) } else { None };
+    let solved = seeds.and_then(|(passed, failed_seed)| failed_seed.is_none().then_some(passed));
     if solved.is_none() && !fresh {
-        return Ok(known);
+        return Ok(existing);
     }
-    let mut alone = Progress::default();
-    alone.exercises.insert(exercise.id.clone(), Record { attempts: 0, ..known.clone() });
-    alone.tried(&exercise.id, &own, &verdict);
+    let mut scratch = Progress::default();
+    scratch.exercises.insert(exercise.id.clone(), Record { attempts: 0, ..existing.clone() });
+    scratch.tried(&exercise.id, &submission, &verdict);
     if let Some(passed) = solved {
-        alone.solved(&exercise.id, &exercise.learner_text(&disk), passed);
+        scratch.solved(&exercise.id, &exercise.learner_text(&disk), passed);
     }
-    let record = std::mem::take(alone.of(&exercise.id));
-    // It was judged before, but how often nobody knows any more.
-    let attempts = known.attempts.max(record.attempts);
+    let record = std::mem::take(scratch.of(&exercise.id));
+    // The real number of earlier attempts is unknown.
+    let attempts = existing.attempts.max(record.attempts);
     let state = if solved.is_some() { State::Done } else { state };
     Ok(Record { state, attempts, ..record })
 }
 
-/// One line for each record that came back or could not be read, and the sum.
-fn told(mended: &Mended, known: &Progress, screen: &mut Screen) {
+/// Prints a line for each recovered or unreadable record, and a total.
+fn print_summary(repaired: &RepairedProgress, existing: &Progress, screen: &mut CliScreen) {
     let lang = screen.lang;
-    for (id, origin) in &mended.from {
-        let state = mended.progress.state(id);
+    for (id, origin) in &repaired.origins {
+        let state = repaired.progress.state(id);
         let (key, file) = match origin {
-            Origin::Aside(name) => (Learn::FromAside, name),
-            Origin::Desk(name) if state == State::Done => (Learn::FromSolved, name),
-            Origin::Desk(name) => (Learn::FromTried, name),
+            RecordSource::Backup(name) => (Learn::FromAside, name),
+            RecordSource::Workspace(name) if state == State::Done => (Learn::FromSolved, name),
+            RecordSource::Workspace(name) => (Learn::FromTried, name),
         };
-        let args =
-            [("id", id.as_str()), ("state", word(state).text(lang)), ("file", file.as_str())];
-        screen.wrapped("", &key.fill(lang, &args), Paint::Plain, 2);
+        let args = [
+            ("id", id.as_str()),
+            ("state", state_label(state).text(lang)),
+            ("file", file.as_str()),
+        ];
+        screen.write_wrapped("", &key.fill(lang, &args), Paint::Plain, 2);
     }
-    // Of an exercise that has a record, from wherever, nothing is missing.
-    let missing = |(id, _): &&(String, String)| !mended.progress.exercises.contains_key(id);
-    for (id, file) in mended.lost.iter().filter(missing) {
+    // A record is not lost if another source provided it.
+    let missing = |(id, _): &&(String, String)| !repaired.progress.exercises.contains_key(id);
+    for (id, file) in repaired.lost.iter().filter(missing) {
         let args = [("id", id.as_str()), ("file", file.as_str())];
-        screen.wrapped("", &Learn::Lost.fill(lang, &args), Paint::Warning, 2);
+        screen.write_wrapped("", &Learn::Lost.fill(lang, &args), Paint::Warning, 2);
     }
-    let kept = known.exercises.keys().filter(|id| !mended.from.contains_key(*id)).count();
+    let kept = existing.exercises.keys().filter(|id| !repaired.origins.contains_key(*id)).count();
     let args = [
-        ("count", mended.from.len().to_string()),
+        ("count", repaired.origins.len().to_string()),
         ("kept", kept.to_string()),
-        ("file", PROGRESS.to_owned()),
+        ("file", PROGRESS_FILE.to_owned()),
     ];
-    let (key, paint) = if mended.from.is_empty() {
+    let (key, paint) = if repaired.origins.is_empty() {
         (Learn::NothingToRestore, Paint::Plain)
     } else {
         (Learn::Restored, Paint::Good)
     };
-    let text = screen.painted(&key.fill(lang, &args), paint);
+    let text = screen.styled(&key.fill(lang, &args), paint);
     screen.line(&text);
 }

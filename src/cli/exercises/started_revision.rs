@@ -1,4 +1,4 @@
-//! The revision of an exercise that a learner began with: recorded on disk, and reported.
+//! Records and reports the revision of an exercise that a learner started with.
 
 use crate::course::Exercise;
 use crate::course::exercise_revision::Revision;
@@ -6,24 +6,29 @@ use crate::dashboard::hosting;
 use crate::texts::Key as _;
 use crate::texts::version_compatibility::Compatibility;
 
-use crate::cli::exercises::learner_workspace::Folder;
-use crate::cli::input_sources::Shelf;
-use crate::cli::output::console::{Paint, Screen};
+use crate::cli::exercises::learner_workspace::WorkspaceDir;
+use crate::cli::input_sources::InputSources;
+use crate::cli::output::console::{CliScreen, Paint};
 
 /// [`hosting::record_revision`] in the current folder.
-pub(in crate::cli) fn record(exercise: &Exercise, own: &str, companion: &str) {
-    hosting::record_revision(exercise, own, companion, &mut Folder::of(exercise));
+pub(in crate::cli) fn record(exercise: &Exercise, file: &str, companion: &str) {
+    hosting::record_revision(exercise, file, companion, &mut WorkspaceDir::for_exercise(exercise));
 }
 
-/// What the learner's folder shows.
-pub(in crate::cli) fn of_folder(exercise: &Exercise) -> Revision {
-    Revision::of_folder(exercise, &Shelf::new(exercise.lang))
+/// Reads the revision from the learner's directory.
+pub(in crate::cli) fn read_revision(exercise: &Exercise) -> Revision {
+    Revision::of_folder(exercise, &InputSources::new(exercise.lang))
 }
 
-/// Says that the exercise has changed, if it has, and how to begin its current revision.
-pub(in crate::cli) fn tell(revision: Revision, id: &str, line_mode: bool, screen: &mut Screen) {
+/// If the exercise has changed, prints a notice and how to restart with its current revision.
+pub(in crate::cli) fn print_change_notice(
+    revision: Revision,
+    id: &str,
+    line_mode: bool,
+    screen: &mut CliScreen,
+) {
     let Some(notice) = revision.notice() else { return };
-    let offer = if line_mode { Compatibility::ResetLine } else { Compatibility::ResetCommand };
-    screen.wrapped("", notice.text(screen.lang), Paint::Warning, 0);
-    screen.line(&offer.fill(screen.lang, &[("id", id)]));
+    let hint = if line_mode { Compatibility::ResetLine } else { Compatibility::ResetCommand };
+    screen.write_wrapped("", notice.text(screen.lang), Paint::Warning, 0);
+    screen.line(&hint.fill(screen.lang, &[("id", id)]));
 }

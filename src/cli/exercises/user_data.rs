@@ -1,8 +1,8 @@
 //! The user's data folder: a copy of the progress, which seeds a folder that has none, and the
 //! language of the dashboard.
 //!
-//! Invariant: the copy is a convenience. Whatever goes wrong with it is no error, and grading
-//! neither reads nor writes it.
+//! Invariant: the copy is only a convenience. Errors on it are ignored, and grading neither reads nor writes
+//! it.
 
 use std::io;
 use std::path::{Path, PathBuf};
@@ -11,37 +11,37 @@ use crate::course::learner_progress::{Progress, parse};
 use crate::course::progress_recovery::salvage;
 use crate::texts::Lang;
 
-use crate::cli::environment::variable;
-use crate::cli::exercises::grade_workspace::CLASS;
+use crate::cli::environment::env_var;
+use crate::cli::exercises::grade_workspace::CLASS_ENV_VAR;
 use crate::cli::output::atomic_write;
-use crate::cli::output::newer_format_files::refuse_progress;
+use crate::cli::output::newer_format_files::check_progress_version;
 use crate::cli::read_text_file;
 
-const PROGRESS: &str = "ilerleme.ron";
-const LANGUAGE: &str = "dil";
+const PROGRESS_FILE: &str = "ilerleme.ron";
+const LANGUAGE_FILE: &str = "dil";
 
-/// Prova's folder among the user's data; none if there is no home.
-fn folder() -> Option<PathBuf> {
-    let named =
-        |name: &str| std::env::var_os(name).map(PathBuf::from).filter(|it| it.is_absolute());
-    let home = |below: &str| named("HOME").filter(|home| home.is_dir()).map(|it| it.join(below));
-    let usual = || match std::env::consts::OS {
-        "windows" => named("APPDATA"),
+/// Prova's directory in the user's data directory, or `None` without a home directory.
+fn data_dir() -> Option<PathBuf> {
+    let env_path =
+        |name: &str| std::env::var_os(name).map(PathBuf::from).filter(|path| path.is_absolute());
+    let home =
+        |subdir: &str| env_path("HOME").filter(|home| home.is_dir()).map(|path| path.join(subdir));
+    let default = || match std::env::consts::OS {
+        "windows" => env_path("APPDATA"),
         "macos" => home("Library/Application Support"),
         _ => home(".local/share"),
     };
-    Some(named("XDG_DATA_HOME").or_else(usual)?.join("prova"))
+    Some(env_path("XDG_DATA_HOME").or_else(default)?.join("prova"))
 }
 
-/// The path of a copy. Whoever has set the word of a class works in other people's folders.
-pub(in crate::cli) fn copy(name: &str) -> Option<PathBuf> {
-    folder().filter(|_| variable(CLASS).is_none()).map(|folder| folder.join(name))
+/// The path of a copy. `None` if `PROVA_CLASS` is set, because a teacher works in students' directories.
+pub(in crate::cli) fn copy_path(name: &str) -> Option<PathBuf> {
+    data_dir().filter(|_| env_var(CLASS_ENV_VAR).is_none()).map(|folder| folder.join(name))
 }
 
-/// Replaces a file with what `change` makes of its value, while other programs wait. A damaged
-/// file is kept under another name.
+/// Updates a file with `change` while holding its lock. A corrupt file is backed up.
 ///
-/// Errors: it cannot be read or written, or has a later format version.
+/// Errors: the file cannot be read or written, or has a newer format version.
 pub(in crate::cli) fn update<T>(
     path: &Path,
     parse: impl Fn(&str) -> Option<T>,
@@ -50,17 +50,19 @@ pub(in crate::cli) fn update<T>(
     let _lock = atomic_write::lock_at(&path.with_file_name("lock"))?;
     let text = match read_text_file::read(path) {
         Ok(text) => Some(text),
-        Err(why) if why.kind() == io::ErrorKind::NotFound => None,
-        Err(why) => return Err(why),
+        Err(error) if error.kind() == io::ErrorKind::NotFound => None,
+        Err(error) => return Err(error),
     };
-    if let Some(later) = text.as_ref().and_then(|it| refuse_progress("", it.as_bytes()).err()) {
-        return Err(later.cause());
+    if let Some(error) =
+        text.as_ref().and_then(|text| check_progress_version("", text.as_bytes()).err())
+    {
+        return Err(error.into_io_error());
     }
-    let known = text.as_deref().and_then(parse);
-    let is_damaged = text.is_some() && known.is_none();
-    let changed = change(known);
+    let stored = text.as_deref().and_then(parse);
+    let is_damaged = text.is_some() && stored.is_none();
+    let changed = change(stored);
     if is_damaged {
-        super::learner_workspace::renamed(path, &format!("{}.bozuk", path.display()))?;
+        super::learner_workspace::rename_unique(path, &format!("{}.bozuk", path.display()))?;
     }
     if text.as_ref() == Some(&changed) {
         return Ok(());
@@ -68,31 +70,33 @@ pub(in crate::cli) fn update<T>(
     atomic_write::replace(path, changed.as_bytes())
 }
 
-/// What can be read of the copy of the exercises' progress.
+/// The readable part of the user's copy of the exercise progress.
 pub(in crate::cli) fn progress() -> Progress {
-    let text = copy(PROGRESS).and_then(|path| read_text_file::read(path).ok());
-    text.map(|text| salvage(PROGRESS, text.as_bytes()).progress).unwrap_or_default()
+    let text = copy_path(PROGRESS_FILE).and_then(|path| read_text_file::read(path).ok());
+    text.map(|text| salvage(PROGRESS_FILE, text.as_bytes()).progress).unwrap_or_default()
 }
 
 /// Merges a folder's progress into the copy.
-pub(in crate::cli) fn keep_progress(own: &Progress) {
-    let Some(path) = copy(PROGRESS) else { return };
-    let merged = |known: Option<Progress>| {
-        let mut known = known.unwrap_or_else(progress);
-        known.take_all_better(own);
-        known.to_text()
+pub(in crate::cli) fn save_progress(local: &Progress) {
+    let Some(path) = copy_path(PROGRESS_FILE) else { return };
+    let merged = |stored: Option<Progress>| {
+        let mut stored = stored.unwrap_or_else(progress);
+        stored.take_all_better(local);
+        stored.to_text()
     };
-    let _ = update(&path, |text| parse(PROGRESS, text).value, merged);
+    let _ = update(&path, |text| parse(PROGRESS_FILE, text).value, merged);
 }
 
 /// The language that was last chosen in the dashboard.
 pub(in crate::cli) fn language() -> Option<Lang> {
-    Lang::from_code(read_text_file::read(folder()?.join(LANGUAGE)).ok()?.trim())
+    Lang::from_code(read_text_file::read(data_dir()?.join(LANGUAGE_FILE)).ok()?.trim())
 }
 
-pub(in crate::cli) fn keep_language(lang: Lang) {
-    if let Some(folder) = folder() {
-        let _ =
-            atomic_write::replace(&folder.join(LANGUAGE), format!("{}\n", lang.code()).as_bytes());
+pub(in crate::cli) fn save_language(lang: Lang) {
+    if let Some(folder) = data_dir() {
+        let _ = atomic_write::replace(
+            &folder.join(LANGUAGE_FILE),
+            format!("{}\n", lang.code()).as_bytes(),
+        );
     }
 }

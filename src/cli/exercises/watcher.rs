@@ -1,8 +1,8 @@
 //! Sets up and watches the learner's file while an exercise is open, and grades it in the
 //! background.
 //!
-//! A save is judged on a thread of its own, then the further seeds are played there, one news each;
-//! a newer save makes the older work stop at its next seed. The screen never waits for any of it.
+//! Each save is graded on its own thread, which then runs the extra seeds and sends one event per seed. A
+//! newer save cancels older work at its next seed. The UI never blocks on grading.
 
 #![expect(
     clippy::disallowed_methods,
@@ -30,199 +30,208 @@ use crate::texts::Lang;
 use crate::texts::dashboard::exercise_panel::Task;
 
 use crate::cli::exercises::learner_workspace;
-use crate::cli::input_sources::Shelf;
+use crate::cli::input_sources::InputSources;
 
-/// The exercise whose file is watched, if one is.
+/// Watches the files of the open exercise, if any.
 #[derive(Debug)]
-pub(in crate::cli) struct Watch {
-    open: Option<Open>,
+pub(in crate::cli) struct ExerciseWatcher {
+    open: Option<WatchedExercise>,
     sender: Sender<(u64, News)>,
-    news: Receiver<(u64, News)>,
-    /// The number of the newest work; older work is not wanted any more.
-    newest: Arc<AtomicU64>,
-    hands: Vec<JoinHandle<()>>,
+    receiver: Receiver<(u64, News)>,
+    /// The number of the latest job. Results of older jobs are discarded.
+    latest_job: Arc<AtomicU64>,
+    workers: Vec<JoinHandle<()>>,
 }
 
 #[derive(Debug)]
-struct Open {
+struct WatchedExercise {
     exercise: Arc<Exercise>,
     file: String,
-    modified: Option<Mark>,
+    modified: Option<FileStamp>,
     lang: Lang,
-    /// How often it was not there when it was looked for.
+    /// The number of consecutive polls that found the file missing.
     missed: u32,
-    /// It was saved, and no verdict on it was handed on yet.
-    uncounted: bool,
+    /// Whether the file was saved and its verdict has not been delivered yet.
+    pending_save: bool,
 }
 
-/// So many looks without a file mean that it is gone, not that an editor replaces it.
-const GONE: u32 = 4;
+/// After this many polls a missing file counts as deleted, rather than as being replaced by an editor.
+const MAX_MISSED_POLLS: u32 = 4;
 
-/// What tells two saves apart.
-pub(in crate::cli) type Mark = (SystemTime, u64);
+/// The modification time and size, which identify a saved version.
+pub(in crate::cli) type FileStamp = (SystemTime, u64);
 
-/// One file to judge.
-struct Job {
+struct GradingJob {
     number: u64,
     exercise: Arc<Exercise>,
     lang: Lang,
     saved: bool,
 }
 
-impl Watch {
-    /// Nothing is watched yet.
-    pub(in crate::cli) fn new() -> Watch {
-        let (sender, news) = channel();
-        Watch { open: None, sender, news, newest: Arc::default(), hands: Vec::new() }
+impl ExerciseWatcher {
+    pub(in crate::cli) fn new() -> ExerciseWatcher {
+        let (sender, receiver) = channel();
+        ExerciseWatcher {
+            open: None,
+            sender,
+            receiver,
+            latest_job: Arc::default(),
+            workers: Vec::new(),
+        }
     }
 
-    /// Whether there is a file to look at from time to time.
-    pub(in crate::cli) fn is_on(&self) -> bool {
+    pub(in crate::cli) fn is_watching(&self) -> bool {
         self.open.is_some()
     }
 
-    /// Whether something is being judged or played.
+    /// Whether a grading job is running.
     pub(in crate::cli) fn is_busy(&self) -> bool {
-        !self.hands.is_empty()
+        !self.workers.is_empty()
     }
 
-    /// Lays out an exercise's files and judges what lies there.
-    pub(in crate::cli) fn sit(&mut self, id: &str, app: &mut App) {
+    /// Creates an exercise's files and grades their current state.
+    pub(in crate::cli) fn open_exercise(&mut self, id: &str, app: &mut App) {
         self.open = None;
         let lang = app.look().lang;
         let Some(exercise) = spoken(id, lang).and_then(|loaded| loaded.value) else { return };
-        if let Err(trouble) = learner_workspace::lay_out(&exercise) {
-            app.news(News::Wrong(trouble.text(lang)));
+        if let Err(error) = learner_workspace::create_files(&exercise) {
+            app.news(News::Wrong(error.text(lang)));
             return;
         }
         let file = exercise.desk_file();
-        let modified = modified(&exercise);
-        if let Some(notice) = exercise.form_notice(&Shelf::new(lang)) {
+        let modified = file_stamp(&exercise);
+        if let Some(notice) = exercise.form_notice(&InputSources::new(lang)) {
             app.tell(Role::Warning, notice);
         }
-        self.open = Some(Open {
+        self.open = Some(WatchedExercise {
             exercise: Arc::new(exercise),
             file,
             modified,
             lang,
             missed: 0,
-            uncounted: false,
+            pending_save: false,
         });
-        self.judge(app);
+        self.start_grading(app);
     }
 
-    /// The start again; what the learner had is kept.
-    pub(in crate::cli) fn again(&mut self, app: &mut App) {
+    /// Restores the starter files and backs up the learner's version.
+    pub(in crate::cli) fn reset_exercise(&mut self, app: &mut App) {
         let Some(open) = &mut self.open else { return };
         let lang = app.look().lang;
         match learner_workspace::reset(&open.exercise) {
             Ok(old) => {
-                open.modified = modified(&open.exercise);
+                open.modified = file_stamp(&open.exercise);
                 let old = old.unwrap_or_else(|| "-".to_owned());
                 let args = [("file", open.file.clone()), ("old", old)];
-                open.uncounted = false;
-                self.judge(app);
+                open.pending_save = false;
+                self.start_grading(app);
                 app.tell(Role::Mark, Task::WasReset.fill(lang, &args));
             }
-            Err(trouble) => app.tell(Role::Bad, trouble.text(lang)),
+            Err(error) => app.tell(Role::Bad, error.text(lang)),
         }
     }
 
-    /// The dashboard has written the learner's file itself, and wants no verdict on it.
-    pub(in crate::cli) fn pass_over(&mut self) {
-        self.open.iter_mut().for_each(|open| open.modified = modified(&open.exercise));
+    /// Skips grading after the dashboard itself has written the learner's file.
+    pub(in crate::cli) fn ignore_current_save(&mut self) {
+        self.open.iter_mut().for_each(|open| open.modified = file_stamp(&open.exercise));
     }
 
-    /// The name of a file for `-f`, which may lie in the folder of the open exercise.
-    pub(in crate::cli) fn located(&self, name: &str) -> String {
-        let own =
-            self.open.as_ref().map(|open| super::incident_shell::located(&open.exercise, name));
-        own.unwrap_or_else(|| name.to_owned())
+    /// Resolves a `-f` path, which may be in the open exercise's directory.
+    pub(in crate::cli) fn resolve_manifest_path(&self, name: &str) -> String {
+        let path = self
+            .open
+            .as_ref()
+            .map(|open| super::incident_shell::resolve_manifest_path(&open.exercise, name));
+        path.unwrap_or_else(|| name.to_owned())
     }
 
-    /// Looks whether the file was saved, and hands on the news; true when the screen is another.
-    pub(in crate::cli) fn look(&mut self, app: &mut App) -> bool {
+    /// Checks for a new save and forwards grading events. Returns whether a redraw is needed.
+    pub(in crate::cli) fn poll(&mut self, app: &mut App) -> bool {
         let mut dirty = false;
         if let Some(open) = &mut self.open {
-            let now = modified(&open.exercise);
-            // While an editor replaces the file there is none for a moment.
-            let saved = now.is_some() && now != open.modified;
-            open.missed = if now.is_none() { open.missed + 1 } else { 0 };
-            if open.missed == GONE {
+            let stamp = file_stamp(&open.exercise);
+            // The file is briefly missing while an editor replaces it.
+            let saved = stamp.is_some() && stamp != open.modified;
+            open.missed = if stamp.is_none() { open.missed + 1 } else { 0 };
+            if open.missed == MAX_MISSED_POLLS {
                 open.modified = None;
-                let gone = app.words().fill(Task::Gone, &[("file", open.file.as_str())]);
-                // What is still being judged is of a file that is no more.
-                self.newest.fetch_add(1, Ordering::SeqCst);
-                app.news(News::Wrong(gone));
+                let message = app.words().fill(Task::Gone, &[("file", open.file.as_str())]);
+                // Cancel running jobs, since their file was deleted.
+                self.latest_job.fetch_add(1, Ordering::SeqCst);
+                app.news(News::Wrong(message));
                 dirty = true;
             }
-            let turned = app.look().lang != open.lang;
+            let lang_changed = app.look().lang != open.lang;
             if saved {
-                open.modified = now;
-                open.uncounted = true;
+                open.modified = stamp;
+                open.pending_save = true;
             }
             open.lang = app.look().lang;
-            if saved || turned {
-                self.judge(app);
+            if saved || lang_changed {
+                self.start_grading(app);
                 dirty = true;
             }
         }
-        let newest = self.newest.load(Ordering::SeqCst);
-        while let Ok((number, news)) = self.news.try_recv() {
-            let Some(open) = self.open.as_mut().filter(|_| number == newest) else { continue };
-            if matches!(news, News::Judged { .. } | News::Wrong(_)) {
-                open.uncounted = false;
+        let latest_job = self.latest_job.load(Ordering::SeqCst);
+        while let Ok((number, event)) = self.receiver.try_recv() {
+            let Some(open) = self.open.as_mut().filter(|_| number == latest_job) else { continue };
+            if matches!(event, News::Judged { .. } | News::Wrong(_)) {
+                open.pending_save = false;
             }
-            app.news(news);
+            app.news(event);
             dirty = true;
         }
-        self.hands.retain(|hand| !hand.is_finished());
+        self.workers.retain(|worker| !worker.is_finished());
         dirty
     }
 
-    /// Waits until everything is judged: for those who read lines instead of a screen.
-    pub(in crate::cli) fn settle(&mut self, app: &mut App) {
+    /// Blocks until all grading has finished. Used for line-based output.
+    pub(in crate::cli) fn wait_until_idle(&mut self, app: &mut App) {
         while self.is_busy() {
             std::thread::sleep(std::time::Duration::from_millis(5));
-            self.look(app);
+            self.poll(app);
         }
-        self.look(app);
+        self.poll(app);
     }
 
-    fn judge(&mut self, app: &mut App) {
+    fn start_grading(&mut self, app: &mut App) {
         let Some(open) = &self.open else { return };
-        let number = self.newest.fetch_add(1, Ordering::SeqCst) + 1;
-        let job =
-            Job { number, exercise: open.exercise.clone(), lang: open.lang, saved: open.uncounted };
-        app.set_revision(crate::cli::exercises::started_revision::of_folder(&open.exercise));
+        let number = self.latest_job.fetch_add(1, Ordering::SeqCst) + 1;
+        let job = GradingJob {
+            number,
+            exercise: open.exercise.clone(),
+            lang: open.lang,
+            saved: open.pending_save,
+        };
+        app.set_revision(crate::cli::exercises::started_revision::read_revision(&open.exercise));
         app.news(News::Judging);
-        let (sender, newest) = (self.sender.clone(), self.newest.clone());
-        self.hands.push(std::thread::spawn(move || job.work(&sender, &newest)));
+        let (sender, latest_job) = (self.sender.clone(), self.latest_job.clone());
+        self.workers.push(std::thread::spawn(move || job.run(&sender, &latest_job)));
     }
 }
 
-impl Job {
-    fn work(&self, sender: &Sender<(u64, News)>, newest: &AtomicU64) {
+impl GradingJob {
+    fn run(&self, sender: &Sender<(u64, News)>, latest_job: &AtomicU64) {
         let (exercise, lang) = (&self.exercise, self.lang);
-        // Whoever listened may have left; then nobody misses the news.
-        let send = |news: News| drop(sender.send((self.number, news)));
-        let (news, more) = hosting::grade(exercise, &Shelf::new(lang), lang, self.saved);
-        send(news);
-        let Some(own) = more else { return };
-        let wanted = || newest.load(Ordering::SeqCst) == self.number;
+        // Ignore send errors: the receiver may have been dropped.
+        let send = |event: News| drop(sender.send((self.number, event)));
+        let (event, passing) = hosting::grade(exercise, &InputSources::new(lang), lang, self.saved);
+        send(event);
+        let Some(submission) = passing else { return };
+        let is_current = || latest_job.load(Ordering::SeqCst) == self.number;
         let seeds: Vec<u64> = MORE_SEEDS.collect();
-        let seeds = seeds.into_par_iter().filter(|_| wanted());
-        seeds.for_each(|seed| send(hosting::grade_seed(exercise, &own, seed, lang)));
+        let seeds = seeds.into_par_iter().filter(|_| is_current());
+        seeds.for_each(|seed| send(hosting::grade_seed(exercise, &submission, seed, lang)));
     }
 }
 
-/// The last save of the learner's files; none while one of them is not there.
-pub(in crate::cli) fn modified(exercise: &Exercise) -> Option<Mark> {
-    let mark = |file: &String| {
-        let about = std::fs::metadata(file).ok()?;
-        Some((about.modified().ok()?, about.len()))
+/// The combined stamp of the learner's files, or `None` if one is missing.
+pub(in crate::cli) fn file_stamp(exercise: &Exercise) -> Option<FileStamp> {
+    let stamp = |file: &String| {
+        let metadata = std::fs::metadata(file).ok()?;
+        Some((metadata.modified().ok()?, metadata.len()))
     };
-    exercise.desk_files().iter().try_for_each(|file| mark(file).map(drop))?;
-    let marks = exercise.watched_files().into_iter().filter_map(|file| mark(&file));
-    marks.reduce(|all, one| (all.0.max(one.0), all.1 + one.1))
+    exercise.desk_files().iter().try_for_each(|file| stamp(file).map(drop))?;
+    let stamps = exercise.watched_files().into_iter().filter_map(|file| stamp(&file));
+    stamps.reduce(|combined, next| (combined.0.max(next.0), combined.1 + next.1))
 }

@@ -8,61 +8,61 @@ use std::io::{self, ErrorKind, Write as _};
 use std::path::{Component, Path, PathBuf};
 use std::sync::atomic::{AtomicU64, Ordering};
 
-/// The file whose lock guards the progress and the sessions. It stays: removing it would let two
-/// programs lock two different files.
-const LOCK: &str = ".prova/lock";
-/// Linux gives up on a chain of symbolic links at this length, too.
-const LINKS_MAX: usize = 40;
+/// The lock file that guards the progress and the sessions. It is never removed, because two processes could
+/// then lock different files.
+const LOCK_FILE: &str = ".prova/lock";
+/// Linux has the same limit on a chain of symbolic links.
+const MAX_SYMLINKS: usize = 40;
 
 /// A temporary file, removed unless it was renamed.
-struct Temporary {
+struct TempFile {
     path: PathBuf,
     file: File,
 }
 
-impl Temporary {
-    fn beside(place: &Path) -> io::Result<Self> {
+impl TempFile {
+    fn create_sibling(target: &Path) -> io::Result<Self> {
         loop {
-            let path = temporary_name(place);
+            let path = temporary_name(target);
             match OpenOptions::new().read(true).write(true).create_new(true).open(&path) {
-                Ok(file) => return Ok(Temporary { path, file }),
+                Ok(file) => return Ok(TempFile { path, file }),
                 // A killed process had the same id, or one in another container has it.
-                Err(why) if why.kind() == ErrorKind::AlreadyExists => {}
-                Err(why) => return Err(why),
+                Err(error) if error.kind() == ErrorKind::AlreadyExists => {}
+                Err(error) => return Err(error),
             }
         }
     }
 }
 
-impl Drop for Temporary {
+impl Drop for TempFile {
     fn drop(&mut self) {
         let _ = fs::remove_file(&self.path);
     }
 }
 
-/// A name in the folder of `place` that no other call, here or in another process, returns.
-pub(in crate::cli) fn temporary_name(place: &Path) -> PathBuf {
+/// A name in the directory of `target` that is unique across calls and processes.
+pub(in crate::cli) fn temporary_name(target: &Path) -> PathBuf {
     static NEXT: AtomicU64 = AtomicU64::new(0);
     let number = NEXT.fetch_add(1, Ordering::Relaxed);
-    place.with_file_name(format!(".prova-{}-{number}.tmp", std::process::id()))
+    target.with_file_name(format!(".prova-{}-{number}.tmp", std::process::id()))
 }
 
-/// A file without a name on the disk of `place`. Whatever ends the program, nothing of it remains.
+/// Creates an unlinked file on the same file system as `target`. It disappears however the process ends.
 ///
 /// Errors: the folder cannot be written to.
-pub(in crate::cli) fn unnamed_beside(place: &Path) -> io::Result<File> {
-    Temporary::beside(place)?.file.try_clone()
+pub(in crate::cli) fn anonymous_sibling_file(target: &Path) -> io::Result<File> {
+    TempFile::create_sibling(target)?.file.try_clone()
 }
 
 /// Replaces or creates a file in an existing folder with what `fill` writes. A symbolic link is
 /// replaced, not followed.
 ///
-/// Errors: the system's reason.
+/// Errors: any I/O error.
 pub(in crate::cli) fn replace_with(
     path: &Path,
     fill: impl FnOnce(&mut File) -> io::Result<()>,
 ) -> io::Result<()> {
-    let mut temporary = Temporary::beside(path)?;
+    let mut temporary = TempFile::create_sibling(path)?;
     if let Some(old) = fs::symlink_metadata(path).ok().filter(fs::Metadata::is_file) {
         // Some file systems have no permissions.
         let _ = temporary.file.set_permissions(old.permissions());
@@ -72,76 +72,80 @@ pub(in crate::cli) fn replace_with(
     fs::rename(&temporary.path, path)
 }
 
-/// Replaces or creates a file, and the folders above it.
+/// Replaces or creates a file, creating its parent directories.
 ///
-/// Errors: the system's reason.
+/// Errors: any I/O error.
 pub(in crate::cli) fn replace(path: &Path, bytes: &[u8]) -> io::Result<()> {
-    with_folders(path, || replace_with(path, |file| file.write_all(bytes)))
+    with_parent_dirs(path, || replace_with(path, |file| file.write_all(bytes)))
 }
 
-/// Creates a file, and the folders above it.
+/// Creates a file and its parent directories.
 ///
-/// Errors: `AlreadyExists` when anything has this name, or the system's reason.
+/// Errors: `AlreadyExists` if the path exists, or any other I/O error.
 pub(in crate::cli) fn create(path: &Path, bytes: &[u8]) -> io::Result<()> {
     if is_taken(path) {
         return Err(ErrorKind::AlreadyExists.into());
     }
-    with_folders(path, || {
-        let mut temporary = Temporary::beside(path)?;
+    with_parent_dirs(path, || {
+        let mut temporary = TempFile::create_sibling(path)?;
         temporary.file.write_all(bytes)?;
         temporary.file.sync_all()?;
         match fs::hard_link(&temporary.path, path) {
             // FAT and some network file systems have no hard links.
-            Err(why) if why.kind() != ErrorKind::AlreadyExists => rename(&temporary.path, path),
+            Err(error) if error.kind() != ErrorKind::AlreadyExists => rename(&temporary.path, path),
             linked => linked,
         }
     })
 }
 
-/// Renames a file to a name that nothing has.
+/// Renames a file without overwriting the target.
 ///
-/// Errors: `AlreadyExists` when anything has that name, or the system's reason.
+/// Errors: `AlreadyExists` if the target exists, or any other I/O error.
 pub(in crate::cli) fn rename(from: &Path, to: &Path) -> io::Result<()> {
     // The empty file reserves the name against other programs.
     File::create_new(to)?;
     fs::rename(from, to).inspect_err(|_| drop(fs::remove_file(to)))
 }
 
-/// Whether anything has this name, be it a link that leads nowhere.
+/// Whether the path exists, even as a dangling symbolic link.
 pub(in crate::cli) fn is_taken(path: &Path) -> bool {
     fs::symlink_metadata(path).is_ok()
 }
 
-/// Runs `write` with the folders above `path` in place; those that were made for it go if it fails.
+/// Creates the parent directories of `path` and runs `write`. The new directories are removed if it fails.
 ///
-/// Errors: those of `write`, or why a folder cannot be made.
-pub(in crate::cli) fn with_folders<T>(
+/// Errors: those of `write` or of creating a directory.
+pub(in crate::cli) fn with_parent_dirs<T>(
     path: &Path,
     write: impl FnOnce() -> io::Result<T>,
 ) -> io::Result<T> {
     let missing = |folder: &&Path| !folder.as_os_str().is_empty() && !is_taken(folder);
-    let made: Vec<&Path> = path.ancestors().skip(1).take_while(missing).collect();
-    let folders = path.parent().map_or(Ok(()), fs::create_dir_all).map_err(|why| {
-        // Callers take `AlreadyExists` to speak of the file itself.
-        if why.kind() == ErrorKind::AlreadyExists { ErrorKind::NotADirectory.into() } else { why }
+    let created: Vec<&Path> = path.ancestors().skip(1).take_while(missing).collect();
+    let folders = path.parent().map_or(Ok(()), fs::create_dir_all).map_err(|error| {
+        // Callers assume that `AlreadyExists` refers to the file itself.
+        if error.kind() == ErrorKind::AlreadyExists {
+            ErrorKind::NotADirectory.into()
+        } else {
+            error
+        }
     });
     folders.and_then(|()| write()).inspect_err(|_| {
-        for folder in made {
+        for folder in created {
             let _ = fs::remove_dir(folder);
         }
     })
 }
 
-/// Where a name leads after all symbolic links; the file itself need not exist.
-pub(in crate::cli) fn resolved(path: &Path) -> PathBuf {
+/// Resolves all symbolic links in a path. The file itself need not exist.
+pub(in crate::cli) fn resolve_symlinks(path: &Path) -> PathBuf {
     let mut path = path.to_owned();
-    for _ in 0..LINKS_MAX {
+    for _ in 0..MAX_SYMLINKS {
         let Ok(target) = fs::read_link(&path) else { break };
         path = path.with_file_name(target);
     }
     let folder = path.parent().and_then(|folder| Path::new(".").join(folder).canonicalize().ok());
-    let whole = folder.zip(path.file_name()).map(|(folder, name)| folder.join(name));
-    whole.unwrap_or(path)
+    let canonical = folder.zip(path.file_name()).map(|(folder, name)| folder.join(name));
+    canonical.unwrap_or(path)
 }
 
 /// Whether a name, joined to a folder, stays inside that folder.
@@ -160,21 +164,21 @@ pub(in crate::cli) struct Lock {
 ///
 /// Errors: the folder cannot be written to.
 pub(in crate::cli) fn lock() -> io::Result<Lock> {
-    lock_at(Path::new(LOCK))
+    lock_at(Path::new(LOCK_FILE))
 }
 
-/// The same for the lock file of another folder.
+/// Like `lock`, for the lock file at `path`.
 ///
 /// Errors: the folder cannot be written to.
 pub(in crate::cli) fn lock_at(path: &Path) -> io::Result<Lock> {
-    let file = with_folders(path, || match File::create_new(path) {
+    let file = with_parent_dirs(path, || match File::create_new(path) {
         // Not `create`, which would follow a link that leads out of the folder.
-        Err(why) if why.kind() == ErrorKind::AlreadyExists => {
+        Err(error) if error.kind() == ErrorKind::AlreadyExists => {
             OpenOptions::new().write(true).open(path).or_else(|_| File::open(path))
         }
         created => created,
     })?;
-    // On a file system without locks each write is still atomic, which is better than none.
+    // If the file system has no locks, continue: each write is still atomic.
     let _ = file.lock();
     Ok(Lock { _file: file })
 }

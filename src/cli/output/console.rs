@@ -1,7 +1,7 @@
 //! stdout and stderr: colour, width, closed pipes, failed writes.
 //!
-//! A reader that goes away (`prova | head`) is no error: what follows is not written, and the exit
-//! code stays the command's own. Any other failed write is reported by [`Screen::finish`].
+//! A closed pipe (`prova | head`) is not an error: further output is dropped, and the exit code is unchanged.
+//! Any other failed write is reported by [`CliScreen::finish`].
 //!
 //! Invariant: all text passes through [`printable`]; the only escape sequences that reach a
 //! terminal are our own colours.
@@ -23,12 +23,12 @@ use crate::texts::escaping::printable;
 use crate::texts::output_files::Output;
 use crate::texts::verdict::Verdict;
 
-use crate::cli::exit_codes::Exit;
-use crate::cli::output::io_error_messages::reason;
-use crate::cli::output::progress::Line;
+use crate::cli::exit_codes::CliExit;
+use crate::cli::output::io_error_messages::describe_io_error;
+use crate::cli::output::progress::ProgressLine;
 
-/// What stands for `ESC [` in painted text until it is written. Painted pieces are joined with
-/// users' text into plain strings, and only this marker tells our sequences from theirs.
+/// A placeholder for `ESC [` in styled text until it is written. Styled pieces are concatenated with user
+/// input, and only this marker distinguishes our escape sequences from theirs.
 static MARKER: LazyLock<String> =
     LazyLock::new(|| format!("\u{1b}{:016x}", RandomState::new().hash_one(())));
 
@@ -38,39 +38,29 @@ pub(in crate::cli) enum Colour {
     /// On a terminal, unless `NO_COLOR` is set.
     #[default]
     Auto,
-    /// Always.
     Always,
-    /// Never.
     Never,
 }
 
-/// How things shall look.
 #[derive(Clone, Copy, Debug, Default)]
 pub(in crate::cli) struct OutputOptions {
-    /// When to use colour.
     pub(in crate::cli) colour: Colour,
-    /// Words instead of signs.
+    /// Use words instead of symbols.
     pub(in crate::cli) plain: bool,
-    /// Only the result.
+    /// Print only the result.
     pub(in crate::cli) quiet: bool,
-    /// Nothing is summed up.
+    /// Show every event instead of summaries.
     pub(in crate::cli) verbose: bool,
 }
 
-/// A way of painting words; colour never carries a meaning alone.
+/// A text style. Color is never the only way that information is shown.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(in crate::cli) enum Paint {
-    /// As it is.
     Plain,
-    /// All is well.
     Good,
-    /// Take care.
     Warning,
-    /// Broken.
     Bad,
-    /// Of less weight.
     Dim,
-    /// A heading.
     Bold,
 }
 
@@ -88,108 +78,106 @@ impl Paint {
     }
 }
 
-/// stdout, with everything that is known about it.
+/// Buffered stdout with the output settings and global options.
 #[derive(Debug)]
-pub(in crate::cli) struct Screen {
-    /// The language.
+pub(in crate::cli) struct CliScreen {
     pub(in crate::cli) lang: Lang,
-    /// How things shall look.
-    pub(in crate::cli) look: OutputOptions,
+    pub(in crate::cli) options: OutputOptions,
     /// The errors reported so far, for a report file that must repeat them.
     pub(in crate::cli) errors: Vec<String>,
-    /// The folders of `--catalog`, which like the language hold for every verb.
+    /// The `--catalog` directories, which apply to every command.
     pub(in crate::cli) catalog: Vec<String>,
     /// The folder of `--course`.
     pub(in crate::cli) course: Option<String>,
-    /// Whether the result is asked for as JSON.
+    /// Whether the result is printed as JSON.
     pub(in crate::cli) is_json: bool,
-    /// The line that shows progress, which gives way to what is written.
-    pub(super) progress: Line,
+    /// The progress line, which is cleared before each write.
+    pub(super) progress: ProgressLine,
     out: BufWriter<Stdout>,
     colour: bool,
     width: Option<usize>,
     closed: bool,
-    /// Why the results are incomplete, unless their reader went away.
-    failed: Option<std::io::Error>,
+    /// The error of a failed write, unless it was a closed pipe.
+    write_error: Option<std::io::Error>,
     /// Whether stdout carries a recording, and everything else goes to stderr.
-    left_stdout: bool,
+    uses_stderr: bool,
 }
 
-impl Screen {
-    /// stdout as it is now.
-    pub(in crate::cli) fn new(lang: Lang, look: OutputOptions) -> Self {
+impl CliScreen {
+    pub(in crate::cli) fn new(lang: Lang, options: OutputOptions) -> Self {
         let out = std::io::stdout();
-        let (colour, width) = (has_colour(look, &out), width(terminal_size_of(&out)));
+        let (colour, width) = (has_colour(options, &out), width(terminal_size_of(&out)));
         let out = BufWriter::new(out);
-        Screen {
+        CliScreen {
             lang,
-            look,
+            options,
             errors: Vec::new(),
             catalog: Vec::new(),
             course: None,
             is_json: false,
-            progress: Line::default(),
+            progress: ProgressLine::default(),
             out,
             colour,
             width,
             closed: false,
-            failed: None,
-            left_stdout: false,
+            write_error: None,
+            uses_stderr: false,
         }
     }
 
     /// Writes to stderr from now on.
-    pub(in crate::cli) fn leave_stdout(&mut self) {
+    pub(in crate::cli) fn redirect_to_stderr(&mut self) {
         self.flush();
         let out = std::io::stderr();
-        (self.colour, self.width) = (has_colour(self.look, &out), width(terminal_size_of(&out)));
-        self.left_stdout = true;
+        (self.colour, self.width) = (has_colour(self.options, &out), width(terminal_size_of(&out)));
+        self.uses_stderr = true;
     }
 
-    /// Flushes and gives the exit code: 6, with a sentence, if results could not be written.
-    pub(in crate::cli) fn finish(mut self, exit: Exit) -> Exit {
+    /// Flushes and returns the exit code. If the results could not be written, prints an error and returns 6.
+    pub(in crate::cli) fn finish(mut self, exit: CliExit) -> CliExit {
         self.flush();
-        let Some(why) = &self.failed else { return exit };
+        let Some(error) = &self.write_error else { return exit };
         let lang = self.lang;
-        let text = Output::ResultsUnwritten.fill(lang, &[("reason", reason(why, lang))]);
-        whisper(&format!("{}: {text}", Talk::Error.text(lang)));
-        if exit == Exit::Bug { exit } else { Exit::Files }
+        let text =
+            Output::ResultsUnwritten.fill(lang, &[("reason", describe_io_error(error, lang))]);
+        print_stderr(&format!("{}: {text}", Talk::Error.text(lang)));
+        if exit == CliExit::Bug { exit } else { CliExit::Io }
     }
 
-    /// The columns of the terminal; none for a pipe or a file.
+    /// The terminal's width in columns, or `None` for a pipe or a file.
     pub(in crate::cli) fn width(&self) -> Option<usize> {
         self.width
     }
 
-    /// Nobody reads any more.
-    pub(in crate::cli) fn closed(&self) -> bool {
+    /// Whether a write has failed, so that further output is dropped.
+    pub(in crate::cli) fn is_closed(&self) -> bool {
         self.closed
     }
 
     /// Writes text, with its control characters escaped.
     pub(in crate::cli) fn write(&mut self, text: &str) {
-        self.write_sequences(&rendered(text));
+        self.write_raw(&render_escapes(text));
     }
 
-    /// Writes as it is: for text that has colours of its own and was escaped when it was drawn.
-    pub(in crate::cli) fn write_sequences(&mut self, text: &str) {
+    /// Writes without escaping, for text that is already escaped and has its own colors.
+    pub(in crate::cli) fn write_raw(&mut self, text: &str) {
         if self.closed {
             return;
         }
-        let written = self.progress.aside(|must_flush| {
-            if self.left_stdout {
+        let written = self.progress.suspend(|must_flush| {
+            if self.uses_stderr {
                 return std::io::stderr().write_all(text.as_bytes());
             }
             self.out.write_all(text.as_bytes())?;
             if must_flush { self.out.flush() } else { Ok(()) }
         });
-        self.note(written);
+        self.record_write_result(written);
     }
 
-    fn note(&mut self, written: std::io::Result<()>) {
-        if let Err(why) = written {
+    fn record_write_result(&mut self, written: std::io::Result<()>) {
+        if let Err(error) = written {
             self.closed = true;
-            self.failed = Some(why).filter(|why| why.kind() != ErrorKind::BrokenPipe);
+            self.write_error = Some(error).filter(|error| error.kind() != ErrorKind::BrokenPipe);
         }
     }
 
@@ -198,39 +186,44 @@ impl Screen {
         self.write(&format!("{text}\n"));
     }
 
-    /// Writes a line, folded at the terminal's width with `hang` columns before what follows.
-    pub(in crate::cli) fn wrapped(&mut self, head: &str, text: &str, paint: Paint, hang: usize) {
-        let room = self.width.map_or(usize::MAX, |width| width.saturating_sub(hang).max(20));
+    /// Writes a line, wrapped at the terminal's width with a hanging indent.
+    pub(in crate::cli) fn write_wrapped(
+        &mut self,
+        head: &str,
+        text: &str,
+        paint: Paint,
+        indent: usize,
+    ) {
+        let max_width = self.width.map_or(usize::MAX, |width| width.saturating_sub(indent).max(20));
         let mut first = true;
-        for part in fold(text, room) {
-            let painted = self.painted(&part, paint);
-            let lead = if first { head.to_owned() } else { " ".repeat(hang) };
-            self.line(&format!("{lead}{painted}"));
+        for part in wrap_words(text, max_width) {
+            let painted = self.styled(&part, paint);
+            let prefix = if first { head.to_owned() } else { " ".repeat(indent) };
+            self.line(&format!("{prefix}{painted}"));
             first = false;
         }
     }
 
-    /// The mark of something that held or did not: a sign, or a word in plain output.
-    pub(in crate::cli) fn mark(&self, held: bool) -> String {
-        let (sign, word, paint) = if held {
+    /// A pass or fail symbol, or a word in plain output.
+    pub(in crate::cli) fn status_mark(&self, passed: bool) -> String {
+        let (sign, word, paint) = if passed {
             ("✔", Verdict::Held, Paint::Good)
         } else {
             ("✖", Verdict::NotHeld, Paint::Bad)
         };
-        let text = if self.look.plain { word.text(self.lang) } else { sign };
-        self.painted(text, paint)
+        let text = if self.options.plain { word.text(self.lang) } else { sign };
+        self.styled(text, paint)
     }
 
-    /// What was written goes out now.
     pub(in crate::cli) fn flush(&mut self) {
         if !self.closed {
             let flushed = self.out.flush();
-            self.note(flushed);
+            self.record_write_result(flushed);
         }
     }
 
-    /// Painted, if there is colour; only this module can write the result.
-    pub(in crate::cli) fn painted(&self, text: &str, paint: Paint) -> String {
+    /// Applies a style if color is enabled. Only this module can write the result.
+    pub(in crate::cli) fn styled(&self, text: &str, paint: Paint) -> String {
         if self.colour && paint != Paint::Plain && !text.is_empty() {
             format!("{marker}{}m{text}{marker}0m", paint.code(), marker = *MARKER)
         } else {
@@ -238,59 +231,59 @@ impl Screen {
         }
     }
 
-    /// A word for people, on stderr, unless it shall be quiet.
-    pub(in crate::cli) fn talk(&mut self, text: &str) {
-        if !self.look.quiet {
+    /// Prints a message to stderr, unless `--quiet` is set.
+    pub(in crate::cli) fn info(&mut self, text: &str) {
+        if !self.options.quiet {
             self.flush();
-            whisper(text);
+            print_stderr(text);
         }
     }
 
-    /// Something went wrong: on stderr, always.
-    pub(in crate::cli) fn complain(&mut self, text: &str) {
+    /// Prints an error to stderr and records it.
+    pub(in crate::cli) fn error(&mut self, text: &str) {
         self.errors.push(text.to_owned());
         self.flush();
-        whisper(text);
+        print_stderr(text);
     }
 }
 
-/// A line on stderr; a closed stderr is nobody's problem.
-pub(in crate::cli) fn whisper(text: &str) {
-    let _ = writeln!(std::io::stderr().lock(), "{}", rendered(text.trim_end()));
+/// Prints a line to stderr, ignoring write errors.
+pub(in crate::cli) fn print_stderr(text: &str) {
+    let _ = writeln!(std::io::stderr().lock(), "{}", render_escapes(text.trim_end()));
 }
 
 /// The text with our colours as escape sequences, and every other control character escaped.
-fn rendered(text: &str) -> String {
+fn render_escapes(text: &str) -> String {
     if !text.contains('\u{1b}') {
         return printable(text).into_owned();
     }
     text.split(MARKER.as_str()).map(printable).collect::<Vec<_>>().join("\u{1b}[")
 }
 
-fn has_colour(look: OutputOptions, out: &impl IsTerminal) -> bool {
-    // Asked in any case: until then a console of Windows shows escape sequences as text.
-    let is_able = crate::cli::windows_support::has_colour_console() || !cfg!(windows);
-    let wanted = match look.colour {
+fn has_colour(options: OutputOptions, out: &impl IsTerminal) -> bool {
+    // Always call this: it enables escape sequences on a Windows console.
+    let is_supported = crate::cli::windows_support::has_colour_console() || !cfg!(windows);
+    let enabled = match options.colour {
         Colour::Always => true,
         Colour::Never => false,
-        Colour::Auto => is_able && out.is_terminal() && !no_colour(),
+        Colour::Auto => is_supported && out.is_terminal() && !no_colour(),
     };
-    wanted && !look.plain
+    enabled && !options.plain
 }
 
 fn width(size: Option<(Width, Height)>) -> Option<usize> {
     size.map(|(columns, _)| usize::from(columns.0))
 }
 
-/// Whether the environment wants no colour.
+/// Whether the environment disables color.
 pub(in crate::cli) fn no_colour() -> bool {
     let set = |name: &str| std::env::var_os(name).is_some_and(|value| !value.is_empty());
     set("NO_COLOR") || std::env::var_os("TERM").is_some_and(|term| term == "dumb")
 }
 
-/// Breaks a text between words so that no line is wider than `room` columns.
-fn fold(text: &str, room: usize) -> Vec<String> {
-    if text.width() <= room {
+/// Wraps text at spaces so that no line is wider than `max_width` columns.
+fn wrap_words(text: &str, max_width: usize) -> Vec<String> {
+    if text.width() <= max_width {
         return vec![text.to_owned()];
     }
     let mut lines = vec![String::new()];
@@ -298,7 +291,7 @@ fn fold(text: &str, room: usize) -> Vec<String> {
         let line = lines.last_mut().expect("there is always a line");
         if line.is_empty() {
             line.push_str(word);
-        } else if line.width() + 1 + word.width() <= room {
+        } else if line.width() + 1 + word.width() <= max_width {
             line.push(' ');
             line.push_str(word);
         } else {
@@ -313,11 +306,11 @@ mod tests {
     use super::*;
 
     #[test]
-    fn long_lines_break_between_words_and_lose_none() {
+    fn wrapping_breaks_between_words_and_keeps_all_of_them() {
         let text = "bir iki üç dört beş altı yedi sekiz dokuz on";
-        let lines = fold(text, 12);
+        let lines = wrap_words(text, 12);
         assert!(lines.iter().all(|line| line.width() <= 12), "{lines:?}");
         assert_eq!(lines.join(" "), text);
-        assert_eq!(fold("kısa", 80), ["kısa"]);
+        assert_eq!(wrap_words("kısa", 80), ["kısa"]);
     }
 }

@@ -3,44 +3,41 @@
 use crate::texts::cli::Talk;
 use crate::texts::{Key as _, Lang};
 
-use crate::cli::exit_codes::Exit;
-use crate::cli::output::console::Screen;
-use crate::cli::output::io_error_messages::reason;
+use crate::cli::exit_codes::CliExit;
+use crate::cli::output::console::CliScreen;
+use crate::cli::output::io_error_messages::describe_io_error;
 
-/// A file that cannot be read or written, and why.
+/// A failure to read or write a file.
 #[derive(Debug)]
-pub(in crate::cli) struct Trouble {
+pub(in crate::cli) struct FileAccessError {
     name: String,
-    /// What was tried: to read, or to write.
-    tried: Talk,
-    why: std::io::Error,
+    /// The message for the failed operation: reading or writing.
+    message: Talk,
+    error: std::io::Error,
 }
 
-impl Trouble {
-    /// As a sentence.
+impl FileAccessError {
     pub(in crate::cli) fn text(&self, lang: Lang) -> String {
-        let args = [("file", self.name.clone()), ("reason", reason(&self.why, lang))];
-        self.tried.fill(lang, &args)
+        let args = [("file", self.name.clone()), ("reason", describe_io_error(&self.error, lang))];
+        self.message.fill(lang, &args)
     }
 
-    /// The reason without the file.
-    pub(in crate::cli) fn cause(self) -> std::io::Error {
-        self.why
+    pub(in crate::cli) fn into_io_error(self) -> std::io::Error {
+        self.error
     }
 
-    /// Says it where errors are said.
-    pub(in crate::cli) fn told(&self, screen: &mut Screen) -> Exit {
+    /// Prints the error to stderr and returns the exit code.
+    pub(in crate::cli) fn report(&self, screen: &mut CliScreen) -> CliExit {
         let text = self.text(screen.lang);
-        screen.complain(&format!("{}: {text}", Talk::Error.text(screen.lang)));
-        Exit::Files
+        screen.error(&format!("{}: {text}", Talk::Error.text(screen.lang)));
+        CliExit::Io
     }
 }
 
-pub(in crate::cli) fn trouble(name: &str) -> impl Fn(std::io::Error) -> Trouble {
-    move |why| Trouble { name: name.to_owned(), tried: Talk::FileUnwritable, why }
+pub(in crate::cli) fn write_error(name: &str) -> impl Fn(std::io::Error) -> FileAccessError {
+    move |error| FileAccessError { name: name.to_owned(), message: Talk::FileUnwritable, error }
 }
 
-/// A file that cannot be read.
-pub(in crate::cli) fn unreadable(name: &str, why: std::io::Error) -> Trouble {
-    Trouble { name: name.to_owned(), tried: Talk::FileUnreadable, why }
+pub(in crate::cli) fn read_error(name: &str, error: std::io::Error) -> FileAccessError {
+    FileAccessError { name: name.to_owned(), message: Talk::FileUnreadable, error }
 }

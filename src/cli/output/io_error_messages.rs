@@ -1,6 +1,6 @@
 //! Describes operating system errors in the user's language.
 //!
-//! Its own words stand in for the rare reasons that have none here.
+//! Rare errors without a translation use the system's message.
 
 use std::io::{Error, ErrorKind};
 
@@ -8,7 +8,7 @@ use crate::texts::Key as _;
 use crate::texts::Lang;
 use crate::texts::cli::Refusal;
 
-const KNOWN: &[(ErrorKind, Refusal)] = &[
+const MESSAGES: &[(ErrorKind, Refusal)] = &[
     (ErrorKind::NotFound, Refusal::NotFound),
     (ErrorKind::PermissionDenied, Refusal::Denied),
     (ErrorKind::AlreadyExists, Refusal::There),
@@ -27,16 +27,15 @@ const KNOWN: &[(ErrorKind, Refusal)] = &[
     (ErrorKind::TimedOut, Refusal::Late),
 ];
 
-/// The reason as words.
-pub(in crate::cli) fn reason(why: &Error, lang: Lang) -> String {
-    if let Some(text) = crate::cli::output::newer_format_files::reason(why, lang) {
+pub(in crate::cli) fn describe_io_error(error: &Error, lang: Lang) -> String {
+    if let Some(text) = crate::cli::output::newer_format_files::describe_error(error, lang) {
         return text;
     }
-    if let Some(limit) = crate::cli::read_text_file::limit(why, lang) {
+    if let Some(limit) = crate::cli::read_text_file::size_limit_message(error, lang) {
         return limit;
     }
-    let known = KNOWN.iter().find(|(kind, _)| *kind == why.kind());
-    known.map_or_else(|| why.to_string(), |(_, words)| words.text(lang).to_owned())
+    let entry = MESSAGES.iter().find(|(kind, _)| *kind == error.kind());
+    entry.map_or_else(|| error.to_string(), |(_, message)| message.text(lang).to_owned())
 }
 
 #[cfg(test)]
@@ -44,10 +43,10 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_systems_reasons_are_told_in_the_readers_language() {
+    fn io_errors_are_localized() {
         let missing = std::fs::read("/no/such/file").expect_err("it is not there");
-        assert_eq!(reason(&missing, Lang::Tr), "böyle bir dosya ya da klasör yok");
-        assert_eq!(reason(&missing, Lang::En), "there is no such file or folder");
-        assert_eq!(reason(&Error::other("tuhaf"), Lang::Tr), "tuhaf");
+        assert_eq!(describe_io_error(&missing, Lang::Tr), "böyle bir dosya ya da klasör yok");
+        assert_eq!(describe_io_error(&missing, Lang::En), "there is no such file or folder");
+        assert_eq!(describe_io_error(&Error::other("tuhaf"), Lang::Tr), "tuhaf");
     }
 }

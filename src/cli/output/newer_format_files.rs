@@ -1,4 +1,4 @@
-//! Stored files of a later format version, which are neither read nor written.
+//! Rejects stored files of a newer format version, so that they are neither read nor overwritten.
 
 use std::fmt;
 use std::io::Error;
@@ -10,43 +10,51 @@ use crate::texts::version_compatibility::Compatibility;
 use crate::texts::{Key as _, Lang};
 
 use crate::cli::output::file_error;
-use crate::cli::output::file_error::Trouble;
+use crate::cli::output::file_error::FileAccessError;
 
-/// Why a file is refused. It travels as an I/O error, so that it stops whatever would open the file.
+/// Wrapped in an I/O error, so that it aborts any operation that opens the file.
 #[derive(Debug)]
-struct Refused(LaterVersion);
+struct NewerFormatError(LaterVersion);
 
-impl Refused {
+impl NewerFormatError {
     fn text(&self, lang: Lang) -> String {
         let args = [("found", self.0.found.to_string()), ("known", self.0.known.to_string())];
         Compatibility::LaterFormat.fill(lang, &args)
     }
 }
 
-impl fmt::Display for Refused {
+impl fmt::Display for NewerFormatError {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str(&self.text(Lang::En))
     }
 }
 
-impl std::error::Error for Refused {}
+impl std::error::Error for NewerFormatError {}
 
-/// The reason in the reader's language, if the error is such a refusal.
-pub(in crate::cli) fn reason(why: &Error, lang: Lang) -> Option<String> {
-    Some(why.get_ref()?.downcast_ref::<Refused>()?.text(lang))
+/// The localized message, if `error` wraps a `NewerFormatError`.
+pub(in crate::cli) fn describe_error(error: &Error, lang: Lang) -> Option<String> {
+    Some(error.get_ref()?.downcast_ref::<NewerFormatError>()?.text(lang))
 }
 
-/// Errors: the file `name` with these bytes is a progress of a later version.
-pub(in crate::cli) fn refuse_progress(name: &str, bytes: &[u8]) -> Result<(), Trouble> {
-    refuse(name, bytes, learner_progress::VERSION)
+/// Errors: `bytes` is a progress file of a newer version.
+pub(in crate::cli) fn check_progress_version(
+    name: &str,
+    bytes: &[u8],
+) -> Result<(), FileAccessError> {
+    check_version(name, bytes, learner_progress::VERSION)
 }
 
-/// Errors: it is a session of a later version.
-pub(in crate::cli) fn refuse_session(name: &str, bytes: &[u8]) -> Result<(), Trouble> {
-    refuse(name, bytes, LANGUAGE_VERSION.into())
+/// Errors: `bytes` is a session file of a newer version.
+pub(in crate::cli) fn check_session_version(
+    name: &str,
+    bytes: &[u8],
+) -> Result<(), FileAccessError> {
+    check_version(name, bytes, LANGUAGE_VERSION.into())
 }
 
-fn refuse(name: &str, bytes: &[u8], known: i128) -> Result<(), Trouble> {
-    let later = LaterVersion::of_text(&String::from_utf8_lossy(bytes), known);
-    later.map_or(Ok(()), |later| Err(file_error::unreadable(name, Error::other(Refused(later)))))
+fn check_version(name: &str, bytes: &[u8], supported: i128) -> Result<(), FileAccessError> {
+    let newer = LaterVersion::of_text(&String::from_utf8_lossy(bytes), supported);
+    newer.map_or(Ok(()), |newer| {
+        Err(file_error::read_error(name, Error::other(NewerFormatError(newer))))
+    })
 }

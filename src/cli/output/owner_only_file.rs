@@ -1,6 +1,6 @@
-//! Writes files that only their owner can read, from their first byte on.
+//! Writes files that only their owner can read, from the moment of creation.
 //!
-//! On Windows a file has the access list of its folder.
+//! On Windows, a file inherits the ACL of its directory.
 
 use std::fs::{self, OpenOptions};
 use std::io::{self, Write as _};
@@ -8,9 +8,9 @@ use std::path::Path;
 
 use crate::cli::output::atomic_write;
 
-/// Creates a file in place, for a name that is new.
+/// Creates a new file directly, without a temporary file.
 ///
-/// Errors: `AlreadyExists` when anything has this name, or the system's reason.
+/// Errors: `AlreadyExists` if the path exists, or any other I/O error.
 pub(in crate::cli) fn create_in_place(path: &Path, bytes: &[u8]) -> io::Result<()> {
     let mut options = OpenOptions::new();
     #[cfg(unix)]
@@ -21,22 +21,22 @@ pub(in crate::cli) fn create_in_place(path: &Path, bytes: &[u8]) -> io::Result<(
     written.inspect_err(|_| drop(fs::remove_file(path)))
 }
 
-/// Creates a file atomically, and the folders above it.
+/// Atomically creates a file, creating its parent directories.
 ///
-/// Errors: `AlreadyExists` when anything has this name, or the system's reason.
+/// Errors: `AlreadyExists` if the path exists, or any other I/O error.
 pub(in crate::cli) fn create(path: &Path, bytes: &[u8]) -> io::Result<()> {
     write(path, bytes, atomic_write::rename)
 }
 
-/// Replaces or creates a file atomically, and the folders above it.
+/// Atomically replaces or creates a file, creating its parent directories.
 ///
-/// Errors: the system's reason.
+/// Errors: any I/O error.
 pub(in crate::cli) fn replace(path: &Path, bytes: &[u8]) -> io::Result<()> {
     write(path, bytes, |from, to| fs::rename(from, to))
 }
 
 fn write(path: &Path, bytes: &[u8], rename: fn(&Path, &Path) -> io::Result<()>) -> io::Result<()> {
-    atomic_write::with_folders(path, || {
+    atomic_write::with_parent_dirs(path, || {
         let temporary = atomic_write::temporary_name(path);
         create_in_place(&temporary, bytes)?;
         rename(&temporary, path).inspect_err(|_| drop(fs::remove_file(&temporary)))

@@ -9,73 +9,76 @@ use std::time::Duration;
 
 use indicatif::{ProgressBar, ProgressDrawTarget, ProgressStyle};
 
-use super::console::Screen;
+use super::console::CliScreen;
 use crate::cli::number_format;
 use crate::kernel::SimTime;
 use crate::texts::cli::Talk;
 use crate::texts::{Key as _, Lang};
 
-/// Work that ends sooner shows nothing.
+/// The delay before the progress line appears.
 const DELAY: Duration = Duration::from_millis(700);
-/// The time between two drawings.
+/// The redraw interval.
 const TICK: Duration = Duration::from_millis(150);
 
-/// A line on stderr, until this is dropped.
+/// A progress line on stderr, which is cleared on drop.
 #[derive(Debug)]
-pub(in crate::cli) struct Progress {
+pub(in crate::cli) struct ProgressIndicator {
     lang: Lang,
-    /// What the line shows.
-    pub(in crate::cli) line: Line,
-    /// The thread that draws, and the channel whose closing ends it.
-    painter: Option<(Sender<()>, JoinHandle<()>)>,
+    pub(in crate::cli) line: ProgressLine,
+    /// The drawing thread, which stops when the sender is dropped.
+    draw_thread: Option<(Sender<()>, JoinHandle<()>)>,
 }
 
-/// The means to update the line; without a terminal it does nothing.
+/// A handle for updating the progress line. It does nothing without a terminal.
 #[derive(Clone, Debug, Default)]
-pub(in crate::cli) struct Line(Option<ProgressBar>);
+pub(in crate::cli) struct ProgressLine(Option<ProgressBar>);
 
-impl Progress {
-    /// Begins work that `what` names.
-    pub(in crate::cli) fn begin(what: Talk, screen: &mut Screen) -> Progress {
-        // A program behind a pipe writes to the same terminal, and nobody could erase the line first.
-        let is_seen = std::io::stderr().is_terminal() && std::io::stdout().is_terminal();
-        if !is_seen || screen.is_json || screen.look.quiet || screen.look.plain {
-            return Progress { lang: screen.lang, line: Line::default(), painter: None };
+impl ProgressIndicator {
+    /// Starts showing progress with this label.
+    pub(in crate::cli) fn start(label: Talk, screen: &mut CliScreen) -> ProgressIndicator {
+        // A program that reads our piped stdout may write to the same terminal without clearing the line.
+        let is_visible = std::io::stderr().is_terminal() && std::io::stdout().is_terminal();
+        if !is_visible || screen.is_json || screen.options.quiet || screen.options.plain {
+            return ProgressIndicator {
+                lang: screen.lang,
+                line: ProgressLine::default(),
+                draw_thread: None,
+            };
         }
         screen.flush();
         let bar = ProgressBar::with_draw_target(None, ProgressDrawTarget::hidden());
         set_template(&bar, "{spinner} {wide_msg}");
-        bar.set_message(what.text(screen.lang));
-        let ((stop, stopped), drawn) = (mpsc::channel(), bar.clone());
+        bar.set_message(label.text(screen.lang));
+        let ((stop, stopped), thread_bar) = (mpsc::channel(), bar.clone());
         let thread = std::thread::Builder::new().spawn(move || {
-            let goes_on = |time| stopped.recv_timeout(time) == Err(RecvTimeoutError::Timeout);
-            if goes_on(DELAY) {
-                drawn.set_draw_target(ProgressDrawTarget::stderr());
-                while goes_on(TICK) {
-                    drawn.tick();
+            let keep_running = |time| stopped.recv_timeout(time) == Err(RecvTimeoutError::Timeout);
+            if keep_running(DELAY) {
+                thread_bar.set_draw_target(ProgressDrawTarget::stderr());
+                while keep_running(TICK) {
+                    thread_bar.tick();
                 }
             }
         });
-        screen.progress = Line(Some(bar));
-        Progress {
+        screen.progress = ProgressLine(Some(bar));
+        ProgressIndicator {
             lang: screen.lang,
             line: screen.progress.clone(),
-            painter: thread.ok().map(|it| (stop, it)),
+            draw_thread: thread.ok().map(|handle| (stop, handle)),
         }
     }
 
-    /// Shows how far virtual time has come.
+    /// Shows the progress of simulated time.
     pub(in crate::cli) fn show_time(&self, now: SimTime, end: SimTime) {
         let Some(bar) = &self.line.0 else { return };
-        self.line.show(now.as_nanos(), end.as_nanos());
+        self.line.set_progress(now.as_nanos(), end.as_nanos());
         let [now, end] = [now, end].map(|time| number_format::moment(self.lang, time));
         bar.set_message(Talk::PlayedUntil.fill(self.lang, &[("now", now), ("end", end)]));
     }
 }
 
-impl Drop for Progress {
+impl Drop for ProgressIndicator {
     fn drop(&mut self) {
-        if let Some((stop, thread)) = self.painter.take() {
+        if let Some((stop, thread)) = self.draw_thread.take() {
             drop(stop);
             let _ = thread.join();
         }
@@ -85,9 +88,8 @@ impl Drop for Progress {
     }
 }
 
-impl Line {
-    /// Shows which part of the work is done.
-    pub(in crate::cli) fn show(&self, done: u64, total: u64) {
+impl ProgressLine {
+    pub(in crate::cli) fn set_progress(&self, done: u64, total: u64) {
         let Some(bar) = &self.0 else { return };
         if bar.length().is_none() {
             set_template(bar, "{spinner} [{bar:20}] {wide_msg}");
@@ -98,9 +100,9 @@ impl Line {
         bar.set_position(done);
     }
 
-    /// Writes something else while the line is out of the way; `write` learns whether the line may
-    /// be drawn again, so that nothing must stay in a buffer.
-    pub(in crate::cli) fn aside<T>(&self, write: impl FnOnce(bool) -> T) -> T {
+    /// Hides the line while `write` runs. The argument is true if the line will be redrawn, so `write` must
+    /// flush.
+    pub(in crate::cli) fn suspend<T>(&self, write: impl FnOnce(bool) -> T) -> T {
         match self.0.as_ref().filter(|bar| !bar.is_finished()) {
             Some(bar) => bar.suspend(|| write(true)),
             None => write(false),

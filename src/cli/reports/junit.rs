@@ -1,17 +1,17 @@
 //! The JUnit XML report of `run --junit` and `ask --junit`.
 //!
-//! Invariant: only what passed is a test case without a child element. The report has no wall time,
-//! so the same run gives the same bytes.
+//! Invariant: a test case has no child element only if it passed. The report has no wall-clock time, so the
+//! same run produces the same bytes.
 
 use crate::lab::{Cause, Report, Run, Status};
 use crate::narration::{expectations, verdict as words};
 use crate::texts::Lang;
 
-use crate::cli::exit_codes::Exit;
-use crate::cli::prepared_run::Prepared;
+use crate::cli::exit_codes::CliExit;
+use crate::cli::prepared_run::PreparedPlan;
 use crate::texts::escaping::{escape_xml, escape_xml_content};
 
-/// How every report begins. Only a file that begins like this is overwritten.
+/// The start of every report. Only files that start with it are overwritten.
 pub(super) const SIGNATURE: &str =
     "<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n<testsuites name=\"prova\"";
 
@@ -26,24 +26,32 @@ struct TestCase {
 }
 
 /// The report of a finished run: its expectations, then the other reasons of its verdict.
-pub(in crate::cli) fn of_run(staged: &Prepared, run: &Run, report: &Report, lang: Lang) -> String {
+pub(in crate::cli) fn run_report(
+    prepared: &PreparedPlan,
+    run: &Run,
+    report: &Report,
+    lang: Lang,
+) -> String {
     let verdict = &report.verdict;
-    let sentence = |cause: &Cause| words::sentence(cause, run, report, lang);
+    let describe = |cause: &Cause| words::sentence(cause, run, report, lang);
     let mut cases = Vec::new();
     for (number, expectation) in run.plan().expect.iter().enumerate() {
-        let why = || {
+        let explain = || {
             let open = words::why_open(number, run, report, lang);
-            open.unwrap_or_else(|| sentence(&Cause::Expectation(number)))
+            open.unwrap_or_else(|| describe(&Cause::Expectation(number)))
         };
         // CI systems merge test cases of the same name, and titles may repeat.
         let name = format!("{}. {}", number + 1, expectations::title(&expectation.value, lang));
-        let problem = element(verdict.expectation(number)).map(|element| (element, why()));
+        let problem =
+            status_element(verdict.expectation(number)).map(|element| (element, explain()));
         cases.push(TestCase { name, problem });
     }
-    for reason in verdict.reasons.iter().filter(|own| !matches!(own.cause, Cause::Expectation(_))) {
+    for reason in
+        verdict.reasons.iter().filter(|reason| !matches!(reason.cause, Cause::Expectation(_)))
+    {
         let is_bug = matches!(reason.cause, Cause::Invariant(_));
-        let element = if is_bug { Some(ERROR) } else { element(reason.status) };
-        let text = sentence(&reason.cause);
+        let element = if is_bug { Some(ERROR) } else { status_element(reason.status) };
+        let text = describe(&reason.cause);
         let name = format!("{}. {}", cases.len() + 1, first_line(&text));
         cases.push(TestCase { name, problem: element.map(|element| (element, text)) });
     }
@@ -55,43 +63,49 @@ pub(in crate::cli) fn of_run(staged: &Prepared, run: &Run, report: &Report, lang
         ("status".to_owned(), verdict.status.word().to_owned()),
         ("seed".to_owned(), report.seed.to_string()),
         ("digest".to_owned(), report.digest.to_string()),
-        ("command".to_owned(), staged.again(report.seed)),
+        ("command".to_owned(), prepared.rerun_command(report.seed)),
     ];
     for (number, assumption) in verdict.assumptions.iter().enumerate() {
         properties
             .push((format!("assumption.{}", number + 1), words::assumption(assumption, lang)));
     }
-    document(&run.plan().title, &properties, &cases)
+    render_document(&run.plan().title, &properties, &cases)
 }
 
 /// The report of a run that gave no verdict: one test case with the errors that were shown.
-pub(in crate::cli) fn of_error(files: &[String], exit: Exit, errors: &[String]) -> String {
-    of_failed_command("prova run", files, exit, errors)
+pub(in crate::cli) fn run_error_report(
+    files: &[String],
+    exit: CliExit,
+    errors: &[String],
+) -> String {
+    error_report("prova run", files, exit, errors)
 }
 
-/// The same for any command.
-pub(in crate::cli) fn of_failed_command(
+/// Like `run_error_report`, for any command.
+pub(in crate::cli) fn error_report(
     command: &str,
     files: &[String],
-    exit: Exit,
+    exit: CliExit,
     errors: &[String],
 ) -> String {
     let case = TestCase { name: command.to_owned(), problem: Some((ERROR, errors.join("\n"))) };
-    document(&files.join(" "), &[("exit-code".to_owned(), exit.code().to_string())], &[case])
+    render_document(&files.join(" "), &[("exit-code".to_owned(), exit.code().to_string())], &[case])
 }
 
-/// The report of these test cases: the name, the status, and the text for one that did not pass.
-pub(in crate::cli) fn of_cases(
+/// Builds a report from test cases, each a name, a status and a failure message.
+pub(in crate::cli) fn cases_report(
     suite: &str,
     properties: &[(String, String)],
     cases: Vec<(String, Status, String)>,
 ) -> String {
-    let case =
-        |(name, status, text)| TestCase { name, problem: element(status).map(|own| (own, text)) };
-    document(suite, properties, &cases.into_iter().map(case).collect::<Vec<_>>())
+    let case = |(name, status, text)| TestCase {
+        name,
+        problem: status_element(status).map(|tag| (tag, text)),
+    };
+    render_document(suite, properties, &cases.into_iter().map(case).collect::<Vec<_>>())
 }
 
-fn element(status: Status) -> Option<&'static str> {
+fn status_element(status: Status) -> Option<&'static str> {
     (status != Status::Passed).then_some(if status == Status::Inconclusive {
         SKIPPED
     } else {
@@ -99,31 +113,34 @@ fn element(status: Status) -> Option<&'static str> {
     })
 }
 
-fn document(suite: &str, properties: &[(String, String)], cases: &[TestCase]) -> String {
-    let count = |wanted: &str| {
+fn render_document(suite: &str, properties: &[(String, String)], cases: &[TestCase]) -> String {
+    let count = |tag: &str| {
         let problems = cases.iter().filter_map(|case| case.problem.as_ref());
-        problems.filter(|(element, _)| *element == wanted).count()
+        problems.filter(|(element, _)| *element == tag).count()
     };
     let (tests, failures, errors) = (cases.len(), count(FAILURE), count(ERROR));
     let totals = format!(r#"tests="{tests}" failures="{failures}" errors="{errors}""#);
-    let suite = attribute(suite);
+    let suite = escape_attribute(suite);
     let mut lines = vec![
         format!("{SIGNATURE} {totals}>"),
         format!(r#"  <testsuite name="{suite}" {totals} skipped="{}">"#, count(SKIPPED)),
         "    <properties>".to_owned(),
     ];
     for (name, value) in properties {
-        lines.push(format!(r#"      <property name="{name}" value="{}"/>"#, attribute(value)));
+        lines.push(format!(
+            r#"      <property name="{name}" value="{}"/>"#,
+            escape_attribute(value)
+        ));
     }
     lines.push("    </properties>".to_owned());
     for case in cases {
         let start =
-            format!(r#"    <testcase classname="{suite}" name="{}""#, attribute(&case.name));
+            format!(r#"    <testcase classname="{suite}" name="{}""#, escape_attribute(&case.name));
         let Some((element, text)) = &case.problem else {
             lines.push(format!("{start}/>"));
             continue;
         };
-        let (message, text) = (attribute(first_line(text)), escape_xml_content(text));
+        let (message, text) = (escape_attribute(first_line(text)), escape_xml_content(text));
         lines.push(format!("{start}>"));
         lines.push(format!(r#"      <{element} message="{message}">{text}</{element}>"#));
         lines.push("    </testcase>".to_owned());
@@ -135,7 +152,7 @@ fn first_line(text: &str) -> &str {
     text.trim_start().lines().next().unwrap_or_default()
 }
 
-/// Text as the value of an attribute, where a parser would turn tabs and line feeds into spaces.
-fn attribute(text: &str) -> String {
+/// Escapes an attribute value, including tabs and line feeds, which a parser would turn into spaces.
+fn escape_attribute(text: &str) -> String {
     escape_xml(text).replace('\n', "&#10;").replace('\t', "&#9;")
 }

@@ -18,13 +18,13 @@ use crate::texts::minor_commands::Commands;
 use crate::texts::output_files::Output;
 use crate::texts::sweep_plots::Plots;
 
-use crate::cli::exit_codes::Exit;
+use crate::cli::exit_codes::CliExit;
 use crate::cli::output::atomic_write;
-use crate::cli::output::console::Screen;
-use crate::cli::output::file_error::trouble;
-use crate::cli::prepared_run::Prepared;
+use crate::cli::output::console::CliScreen;
+use crate::cli::output::file_error::write_error;
+use crate::cli::prepared_run::PreparedPlan;
 use crate::cli::reports::junit;
-use crate::cli::reports::recording_format::{Header, VERSION, Writer};
+use crate::cli::reports::recording_format::{FORMAT_VERSION, RecordingHeader, RecordingWriter};
 
 /// The arguments of `run`.
 #[derive(Debug)]
@@ -40,12 +40,11 @@ pub(in crate::cli) struct RunArgs {
     pub(in crate::cli) json: bool,
 }
 
-/// Names of open file descriptors: their owner reads the open file, not one that took its name.
-const DESCRIPTORS: [&str; 3] = ["/dev/fd", "/dev/stderr", "/proc"];
+/// Paths of file descriptors. They are written in place, because their owner would not see a renamed file.
+const DESCRIPTOR_PREFIXES: [&str; 3] = ["/dev/fd", "/dev/stderr", "/proc"];
 
-/// What an output option writes.
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub(in crate::cli) enum Format {
+pub(in crate::cli) enum OutputFileFormat {
     /// `--trace` and `--record`.
     Recording,
     /// `--junit`.
@@ -54,49 +53,52 @@ pub(in crate::cli) enum Format {
     Plot,
 }
 
-/// What receives a recording or a report.
+/// The destination of a recording or a report.
 pub(in crate::cli) enum Destination {
     /// Standard output.
     Stdout,
-    /// A device, a pipe or an open file descriptor: written to as the run plays.
+    /// A device, pipe or file descriptor, which is written during the run.
     Stream(File),
-    /// A regular file: the bytes wait in a file without a name until the run has ended.
-    File { path: PathBuf, waiting: File, format: Format },
+    /// A regular file. Output is buffered in an anonymous file until the run ends.
+    File { path: PathBuf, buffer: File, format: OutputFileFormat },
 }
 
 impl Destination {
-    fn open(name: &str, format: Format) -> io::Result<Self> {
+    fn open(name: &str, format: OutputFileFormat) -> io::Result<Self> {
         if is_stdout(name) {
             return Ok(Destination::Stdout);
         }
-        let about = match fs::metadata(name) {
-            Ok(about) => Some(about),
-            Err(why) if why.kind() == ErrorKind::NotFound && !name.ends_with(is_separator) => None,
-            Err(why) => return Err(why),
+        let metadata = match fs::metadata(name) {
+            Ok(metadata) => Some(metadata),
+            Err(error) if error.kind() == ErrorKind::NotFound && !name.ends_with(is_separator) => {
+                None
+            }
+            Err(error) => return Err(error),
         };
-        if let Some(about) = about {
-            let is_descriptor = DESCRIPTORS.iter().any(|lead| Path::new(name).starts_with(lead));
-            if is_descriptor || !about.is_file() {
+        if let Some(metadata) = metadata {
+            let is_descriptor =
+                DESCRIPTOR_PREFIXES.iter().any(|prefix| Path::new(name).starts_with(prefix));
+            if is_descriptor || !metadata.is_file() {
                 return File::create(name).map(Destination::Stream);
             }
             // A rename would get around the write protection of the file.
             OpenOptions::new().write(true).open(name)?;
         }
-        let path = atomic_write::resolved(Path::new(name));
-        Ok(Destination::File { waiting: atomic_write::unnamed_beside(&path)?, path, format })
+        let path = atomic_write::resolve_symlinks(Path::new(name));
+        Ok(Destination::File { buffer: atomic_write::anonymous_sibling_file(&path)?, path, format })
     }
 
-    /// Puts the file in its place.
+    /// Atomically writes the buffered output to its path.
     ///
-    /// Errors: the system's reason; the former file is unchanged then.
+    /// Errors: any I/O error, in which case the existing file is unchanged.
     pub(in crate::cli) fn commit(&mut self) -> io::Result<()> {
-        let Destination::File { path, waiting, format } = self else { return self.flush() };
-        // A long run leaves time to save something else under this name.
-        if !content(path)?.is_replaceable_by(*format) {
+        let Destination::File { path, buffer, format } = self else { return self.flush() };
+        // Check again: another file may have been saved at this path during the run.
+        if !detect_content(path)?.is_replaceable_by(*format) {
             return Err(ErrorKind::AlreadyExists.into());
         }
-        waiting.rewind()?;
-        atomic_write::replace_with(path, |file| io::copy(waiting, file).map(drop))
+        buffer.rewind()?;
+        atomic_write::replace_with(path, |file| io::copy(buffer, file).map(drop))
     }
 }
 
@@ -104,9 +106,7 @@ impl Write for Destination {
     fn write(&mut self, bytes: &[u8]) -> io::Result<usize> {
         match self {
             Destination::Stdout => io::stdout().write(bytes),
-            Destination::Stream(file) | Destination::File { waiting: file, .. } => {
-                file.write(bytes)
-            }
+            Destination::Stream(file) | Destination::File { buffer: file, .. } => file.write(bytes),
         }
     }
 
@@ -122,33 +122,37 @@ impl Write for Destination {
 /// standard output, everything else goes to standard error from here on.
 ///
 /// Errors: the exit code, after the reason was shown.
-pub(in crate::cli) fn open_all(
-    wishes: &RunArgs,
-    staged: &Prepared,
+pub(in crate::cli) fn open_recording_writers(
+    args: &RunArgs,
+    prepared: &PreparedPlan,
     seed: u64,
-    screen: &mut Screen,
-) -> Result<Vec<(String, Writer)>, Exit> {
+    screen: &mut CliScreen,
+) -> Result<Vec<(String, RecordingWriter)>, CliExit> {
     let lang = screen.lang;
-    if let (Some(trace), Some(record)) = (&wishes.trace, &wishes.record)
-        && collide(trace, record)
+    if let (Some(trace), Some(record)) = (&args.trace, &args.record)
+        && outputs_collide(trace, record)
     {
-        return Err(refuse(&Output::SameFile.fill(lang, &[("file", record)]), Exit::Usage, screen));
+        return Err(report_error(
+            &Output::SameFile.fill(lang, &[("file", record)]),
+            CliExit::Usage,
+            screen,
+        ));
     }
     let mut checked = Vec::new();
     for (option, name, events) in
-        [("--trace", &wishes.trace, true), ("--record", &wishes.record, false)]
+        [("--trace", &args.trace, true), ("--record", &args.record, false)]
     {
         let Some(name) = name else { continue };
-        let header = Header::of(staged, seed, events);
-        if let Some(text) = objection(option, name, &header, lang) {
-            return Err(refuse(&text, Exit::Files, screen));
+        let header = RecordingHeader::new(prepared, seed, events);
+        if let Some(text) = check_recording_path(option, name, &header, lang) {
+            return Err(report_error(&text, CliExit::Io, screen));
         }
         checked.push((name, header));
     }
     let mut writers = Vec::new();
     for (name, header) in checked {
-        let destination = opened(name, Format::Recording, screen)?;
-        writers.push((name.clone(), Writer::new(destination, &header)));
+        let destination = open_destination(name, OutputFileFormat::Recording, screen)?;
+        writers.push((name.clone(), RecordingWriter::new(destination, &header)));
     }
     Ok(writers)
 }
@@ -158,129 +162,146 @@ pub(in crate::cli) fn open_all(
 /// Errors: the exit code, after the reason was shown.
 pub(in crate::cli) fn open_junit(
     name: &str,
-    wishes: &RunArgs,
-    screen: &mut Screen,
-) -> Result<Destination, Exit> {
+    args: &RunArgs,
+    screen: &mut CliScreen,
+) -> Result<Destination, CliExit> {
     let lang = screen.lang;
-    for (option, other) in [("--trace", &wishes.trace), ("--record", &wishes.record)] {
-        if other.as_ref().is_some_and(|other| collide(name, other)) {
+    for (option, other) in [("--trace", &args.trace), ("--record", &args.record)] {
+        if other.as_ref().is_some_and(|other| outputs_collide(name, other)) {
             let text = Commands::JunitCollides.fill(lang, &[("option", option), ("file", name)]);
-            return Err(refuse(&text, Exit::Usage, screen));
+            return Err(report_error(&text, CliExit::Usage, screen));
         }
     }
-    open_junit_beside(name, &wishes.files, screen)
+    open_junit_file(name, &args.files, screen)
 }
 
 /// Opens the file of `--junit`, which must be none of `inputs`.
 ///
 /// Errors: the exit code, after the reason was shown.
-pub(in crate::cli) fn open_junit_beside(
+pub(in crate::cli) fn open_junit_file(
     name: &str,
     inputs: &[String],
-    screen: &mut Screen,
-) -> Result<Destination, Exit> {
+    screen: &mut CliScreen,
+) -> Result<Destination, CliExit> {
     let lang = screen.lang;
-    check_junit_is_no_input(name, inputs.iter(), screen)?;
+    check_junit_is_not_input(name, inputs.iter(), screen)?;
     if !is_stdout(name) {
-        let found = content(Path::new(name)).map_err(|why| trouble(name)(why).told(screen))?;
-        if !found.is_replaceable_by(Format::Junit) {
-            return Err(refuse(
+        let existing = detect_content(Path::new(name))
+            .map_err(|error| write_error(name)(error).report(screen))?;
+        if !existing.is_replaceable_by(OutputFileFormat::Junit) {
+            return Err(report_error(
                 &Commands::NoJunit.fill(lang, &[("file", name)]),
-                Exit::Files,
+                CliExit::Io,
                 screen,
             ));
         }
     }
-    opened(name, Format::Junit, screen)
+    open_destination(name, OutputFileFormat::Junit, screen)
 }
 
-/// Errors: the exit code, after saying that the file of `--junit` is one of the inputs.
-pub(in crate::cli) fn check_junit_is_no_input<'a>(
+/// Errors: the exit code, after reporting that the `--junit` file is an input.
+pub(in crate::cli) fn check_junit_is_not_input<'a>(
     name: &str,
     mut inputs: impl Iterator<Item = &'a String>,
-    screen: &mut Screen,
-) -> Result<(), Exit> {
+    screen: &mut CliScreen,
+) -> Result<(), CliExit> {
     if name == "-" || !inputs.any(|input| same_file(input, name)) {
         return Ok(());
     }
     let text = Output::IsInput.fill(screen.lang, &[("file", name), ("option", "--junit")]);
-    Err(refuse(&text, Exit::Files, screen))
+    Err(report_error(&text, CliExit::Io, screen))
 }
 
-/// Opens the file of `--plot`. This comes before the first seed, so that a refusal wastes no time.
+/// Opens the `--plot` file before the first seed runs, so that errors are reported early.
 ///
 /// Errors: the exit code, after the reason was shown.
-pub(in crate::cli) fn open_plot(name: &str, screen: &mut Screen) -> Result<Destination, Exit> {
+pub(in crate::cli) fn open_plot(
+    name: &str,
+    screen: &mut CliScreen,
+) -> Result<Destination, CliExit> {
     if !is_stdout(name) {
-        let found = content(Path::new(name)).map_err(|why| trouble(name)(why).told(screen))?;
-        if !found.is_replaceable_by(Format::Plot) {
+        let existing = detect_content(Path::new(name))
+            .map_err(|error| write_error(name)(error).report(screen))?;
+        if !existing.is_replaceable_by(OutputFileFormat::Plot) {
             let text = Plots::NoPlot.fill(screen.lang, &[("file", name)]);
-            return Err(refuse(&text, Exit::Files, screen));
+            return Err(report_error(&text, CliExit::Io, screen));
         }
     }
-    opened(name, Format::Plot, screen)
+    open_destination(name, OutputFileFormat::Plot, screen)
 }
 
 /// Errors: the exit code, after the reason was shown.
 pub(in crate::cli) fn write_plot(
     (name, mut destination): (&str, Destination),
     svg: &str,
-    screen: &mut Screen,
-) -> Result<(), Exit> {
+    screen: &mut CliScreen,
+) -> Result<(), CliExit> {
     let written = destination.write_all(svg.as_bytes()).and_then(|()| destination.commit());
-    written.map_err(|why| trouble(name)(why).told(screen))
+    written.map_err(|error| write_error(name)(error).report(screen))
 }
 
-/// Whether a name stands for a file that `--trace` or `--record` wrote.
+/// Whether the file was written by `--trace` or `--record`.
 pub(in crate::cli) fn is_recording(name: &str) -> bool {
-    matches!(content(Path::new(name)), Ok(Content::Recording(_)))
+    matches!(detect_content(Path::new(name)), Ok(ExistingContent::Recording(_)))
 }
 
-fn opened(name: &str, format: Format, screen: &mut Screen) -> Result<Destination, Exit> {
+fn open_destination(
+    name: &str,
+    format: OutputFileFormat,
+    screen: &mut CliScreen,
+) -> Result<Destination, CliExit> {
     let destination =
-        Destination::open(name, format).map_err(|why| trouble(name)(why).told(screen))?;
+        Destination::open(name, format).map_err(|error| write_error(name)(error).report(screen))?;
     if matches!(destination, Destination::Stdout) {
-        screen.leave_stdout();
+        screen.redirect_to_stderr();
     }
     Ok(destination)
 }
 
-fn refuse(text: &str, exit: Exit, screen: &mut Screen) -> Exit {
-    screen.complain(&format!("{}: {text}", Talk::Error.text(screen.lang)));
+fn report_error(text: &str, exit: CliExit, screen: &mut CliScreen) -> CliExit {
+    screen.error(&format!("{}: {text}", Talk::Error.text(screen.lang)));
     exit
 }
 
-/// Why a recording must not be written under this name.
-fn objection(option: &str, name: &str, header: &Header, lang: Lang) -> Option<String> {
+/// Returns an error message if a recording must not be written to this path.
+fn check_recording_path(
+    option: &str,
+    name: &str,
+    header: &RecordingHeader,
+    lang: Lang,
+) -> Option<String> {
     if name == "-" {
         return None;
     }
-    let told = |key: Output, found: u64| {
-        let found = found.to_string();
-        Some(key.fill(lang, &[("file", name), ("option", option), ("found", found.as_str())]))
+    let message = |key: Output, version: u64| {
+        let version = version.to_string();
+        Some(key.fill(lang, &[("file", name), ("option", option), ("found", version.as_str())]))
     };
     let is_input = |(input, _): (&String, &String)| same_file(input, name);
     if Path::new(name).is_file() && header.texts.iter().any(is_input) {
-        return told(Output::IsInput, 0);
+        return message(Output::IsInput, 0);
     }
     // The shell has opened it, and has decided whether to truncate or to append.
     if is_stdout(name) {
         return None;
     }
-    match content(Path::new(name)) {
-        Ok(content) if content.is_replaceable_by(Format::Recording) => None,
-        Ok(Content::Recording(version)) => told(Output::LaterRecording, version),
-        Ok(Content::Nothing | Content::Junit | Content::Plot | Content::Other) => {
-            told(Output::NoRecording, 0)
-        }
-        Err(why) => Some(trouble(name)(why).text(lang)),
+    match detect_content(Path::new(name)) {
+        Ok(content) if content.is_replaceable_by(OutputFileFormat::Recording) => None,
+        Ok(ExistingContent::Recording(version)) => message(Output::LaterRecording, version),
+        Ok(
+            ExistingContent::Empty
+            | ExistingContent::Junit
+            | ExistingContent::Plot
+            | ExistingContent::Other,
+        ) => message(Output::NoRecording, 0),
+        Err(error) => Some(write_error(name)(error).text(lang)),
     }
 }
 
-/// What writing to a place would destroy.
+/// The content that writing to a path would overwrite.
 #[derive(Clone, Copy)]
-enum Content {
-    Nothing,
+enum ExistingContent {
+    Empty,
     /// A recording of this format version.
     Recording(u64),
     /// A JUnit report that Prova wrote.
@@ -290,84 +311,87 @@ enum Content {
     Other,
 }
 
-impl Content {
-    fn is_replaceable_by(self, format: Format) -> bool {
+impl ExistingContent {
+    fn is_replaceable_by(self, format: OutputFileFormat) -> bool {
         match self {
-            Content::Nothing => true,
-            Content::Recording(version) => {
-                format == Format::Recording && version <= u64::from(VERSION)
+            ExistingContent::Empty => true,
+            ExistingContent::Recording(version) => {
+                format == OutputFileFormat::Recording && version <= u64::from(FORMAT_VERSION)
             }
-            Content::Junit => format == Format::Junit,
-            Content::Plot => format == Format::Plot,
-            Content::Other => false,
+            ExistingContent::Junit => format == OutputFileFormat::Junit,
+            ExistingContent::Plot => format == OutputFileFormat::Plot,
+            ExistingContent::Other => false,
         }
     }
 }
 
-fn content(path: &Path) -> io::Result<Content> {
+fn detect_content(path: &Path) -> io::Result<ExistingContent> {
     #[derive(Deserialize)]
     struct Signature {
         prova: String,
         v: u64,
     }
-    let about = match fs::metadata(path) {
-        Ok(about) => about,
-        Err(why) if why.kind() == ErrorKind::NotFound => return Ok(Content::Nothing),
-        Err(why) => return Err(why),
+    let metadata = match fs::metadata(path) {
+        Ok(metadata) => metadata,
+        Err(error) if error.kind() == ErrorKind::NotFound => return Ok(ExistingContent::Empty),
+        Err(error) => return Err(error),
     };
     #[cfg(unix)]
-    if std::os::unix::fs::FileTypeExt::is_block_device(&about.file_type()) {
-        return Ok(Content::Other);
+    if std::os::unix::fs::FileTypeExt::is_block_device(&metadata.file_type()) {
+        return Ok(ExistingContent::Other);
     }
-    if !about.is_file() || about.len() == 0 {
-        return Ok(Content::Nothing);
+    if !metadata.is_file() || metadata.len() == 0 {
+        return Ok(ExistingContent::Empty);
     }
     let mut file = File::open(path)?;
     let mut start = [0; junit::SIGNATURE.len()];
     if file.read_exact(&mut start).is_ok() && start == junit::SIGNATURE.as_bytes() {
-        return Ok(Content::Junit);
+        return Ok(ExistingContent::Junit);
     }
     file.rewind()?;
     let mut start = [0; SVG_SIGNATURE.len()];
     if file.read_exact(&mut start).is_ok() && start == SVG_SIGNATURE.as_bytes() {
-        return Ok(Content::Plot);
+        return Ok(ExistingContent::Plot);
     }
     file.rewind()?;
     let mut values = serde_json::Deserializer::from_reader(BufReader::new(file));
     Ok(match Signature::deserialize(&mut values) {
-        Ok(first) if first.prova == "recording" => Content::Recording(first.v),
-        Ok(_) | Err(_) => Content::Other,
+        Ok(first) if first.prova == "recording" => ExistingContent::Recording(first.v),
+        Ok(_) | Err(_) => ExistingContent::Other,
     })
 }
 
-/// Whether two outputs would end up in one place.
-fn collide(one: &str, other: &str) -> bool {
-    match (is_stdout(one), is_stdout(other)) {
-        (false, false) => same_file(one, other) && !same_file(one, "/dev/null"),
-        (one, other) => one && other,
+/// Whether two outputs have the same destination.
+fn outputs_collide(first: &str, second: &str) -> bool {
+    match (is_stdout(first), is_stdout(second)) {
+        (false, false) => same_file(first, second) && !same_file(first, "/dev/null"),
+        (first, second) => first && second,
     }
 }
 
-/// Whether two names lead to one file, by any kind of link.
-fn same_file(one: &str, other: &str) -> bool {
-    let of = |name: &str| identity(&fs::metadata(name).ok()?);
-    match (of(one), of(other)) {
-        (Some(one), Some(other)) => one == other,
-        _ => atomic_write::resolved(Path::new(one)) == atomic_write::resolved(Path::new(other)),
+/// Whether two paths refer to the same file, including through links.
+fn same_file(first: &str, second: &str) -> bool {
+    let id_of = |name: &str| identity(&fs::metadata(name).ok()?);
+    match (id_of(first), id_of(second)) {
+        (Some(first), Some(second)) => first == second,
+        _ => {
+            atomic_write::resolve_symlinks(Path::new(first))
+                == atomic_write::resolve_symlinks(Path::new(second))
+        }
     }
 }
 
-/// Whether a name stands for standard output: `-`, `/dev/stdout`, or the file of a redirection.
+/// Whether a path refers to standard output: `-`, `/dev/stdout`, or the target of a redirection.
 fn is_stdout(name: &str) -> bool {
-    // Nothing is mixed where everything is thrown away.
+    // Outputs cannot get mixed up in `/dev/null`.
     let discards = || !io::stdout().is_terminal() && same_file(name, "/dev/null");
     name == "-" || same_file(name, "/dev/stdout") && !discards()
 }
 
 #[cfg(unix)]
-fn identity(about: &Metadata) -> Option<(u64, u64)> {
+fn identity(metadata: &Metadata) -> Option<(u64, u64)> {
     use std::os::unix::fs::MetadataExt as _;
-    Some((about.dev(), about.ino()))
+    Some((metadata.dev(), metadata.ino()))
 }
 
 #[cfg(not(unix))]

@@ -16,23 +16,22 @@ use crate::texts::cli::Talk;
 use crate::texts::etcd_properties::EtcdWords;
 use crate::texts::verdict::{Compares, Results, Verdict};
 
-use crate::cli::output::console::{Paint, Screen};
-use crate::cli::prepared_run::Prepared;
+use crate::cli::output::console::{CliScreen, Paint};
+use crate::cli::prepared_run::PreparedPlan;
 use crate::cli::reports::run_summary;
 use crate::cli::{expectations, number_format, observed_values};
 
-/// Columns of the labels.
-const LABEL: usize = 20;
-/// So many pods that are not ready are named.
-const PODS_MAX: usize = 5;
-/// So many lines of one status are shown where nobody wrote them, unless `-v` asks for all.
-const LINES_MAX: usize = 12;
+const LABEL_WIDTH: usize = 20;
+/// The maximum number of unready pods to list.
+const MAX_LISTED_PODS: usize = 5;
+/// The maximum number of implicit results per status that are shown without `-v`.
+const MAX_LINES: usize = 12;
 
-/// What a run is about, before it begins.
-pub(in crate::cli) fn opening(staged: &Prepared, seed: u64, screen: &mut Screen) {
-    let (lang, plan) = (screen.lang, &staged.plan);
+/// Prints the scenario's title, cluster and notes before the run.
+pub(in crate::cli) fn print_header(prepared: &PreparedPlan, seed: u64, screen: &mut CliScreen) {
+    let (lang, plan) = (screen.lang, &prepared.plan);
     let title = Verdict::Scenario.fill(lang, &[("title", plan.title.as_str())]);
-    screen.wrapped("", &title, Paint::Bold, 0);
+    screen.write_wrapped("", &title, Paint::Bold, 0);
     let args = [
         ("version", plan.cluster.kubernetes.to_string()),
         ("planes", plan.cluster.control_planes.to_string()),
@@ -40,239 +39,269 @@ pub(in crate::cli) fn opening(staged: &Prepared, seed: u64, screen: &mut Screen)
         ("nodes", plan.cluster.nodes.len().to_string()),
         ("seed", seed.to_string()),
     ];
-    let stage = if plan.by_hand.is_some() { Verdict::PlainStage } else { Verdict::Stage };
-    let stage = if plan.is_etcd_alone() { EtcdWords::Stage.pair() } else { stage.pair() };
-    screen.wrapped("", &stage.fill(lang, &args), Paint::Dim, 0);
+    let setup = if plan.by_hand.is_some() { Verdict::PlainStage } else { Verdict::Stage };
+    let setup = if plan.is_etcd_alone() { EtcdWords::Stage.pair() } else { setup.pair() };
+    screen.write_wrapped("", &setup.fill(lang, &args), Paint::Dim, 0);
     for line in plan.notes.trim().lines() {
-        let lead = if line.trim().is_empty() { "" } else { "  " };
-        let hang = if line.trim().starts_with(['*', '-']) { 4 } else { 2 };
-        screen.wrapped(lead, line.trim(), Paint::Plain, hang);
+        let prefix = if line.trim().is_empty() { "" } else { "  " };
+        let indent = if line.trim().starts_with(['*', '-']) { 4 } else { 2 };
+        screen.write_wrapped(prefix, line.trim(), Paint::Plain, indent);
     }
-    if !staged.remarks.is_empty() {
-        screen.line(&screen.painted(Talk::Remarks.text(lang), Paint::Dim));
-        for remark in &staged.remarks {
-            screen.wrapped("  · ", remark, Paint::Dim, 4);
+    if !prepared.remarks.is_empty() {
+        screen.line(&screen.styled(Talk::Remarks.text(lang), Paint::Dim));
+        for remark in &prepared.remarks {
+            screen.write_wrapped("  · ", remark, Paint::Dim, 4);
         }
     }
     screen.line("");
 }
 
-/// The verdict block.
-pub(in crate::cli) fn closing(staged: &Prepared, run: &Run, end: &Report, screen: &mut Screen) {
+pub(in crate::cli) fn print_report(
+    prepared: &PreparedPlan,
+    run: &Run,
+    report: &Report,
+    screen: &mut CliScreen,
+) {
     let plan = run.plan();
-    headline(run, end, screen);
-    expectations(run, end, screen);
-    findings(run, end, screen);
-    if screen.look.quiet {
-        row(screen, Verdict::Digest.text(screen.lang), &end.digest.to_string());
+    print_headline(run, report, screen);
+    print_expectations(run, report, screen);
+    print_other_reasons(run, report, screen);
+    if screen.options.quiet {
+        print_row(screen, Verdict::Digest.text(screen.lang), &report.digest.to_string());
         return;
     }
-    if let Some(seen) = run.seen() {
-        unready(seen, screen);
-        counts(plan, seen, end, screen);
+    if let Some(observation) = run.seen() {
+        print_unready_pods(observation, screen);
+        print_counts(plan, observation, report, screen);
     }
-    bookmarks(plan, end, screen);
-    let command = staged.again(end.seed);
+    print_bookmarks(plan, report, screen);
+    let command = prepared.rerun_command(report.seed);
     screen.line("");
-    row(screen, Verdict::Digest.text(screen.lang), &end.digest.to_string());
-    row(screen, Verdict::Again.text(screen.lang), &command);
-    if end.verdict.found_a_bug() {
+    print_row(screen, Verdict::Digest.text(screen.lang), &report.digest.to_string());
+    print_row(screen, Verdict::Again.text(screen.lang), &command);
+    if report.verdict.found_a_bug() {
         let hint = Talk::BugHint.fill(screen.lang, &[("command", command)]);
-        screen.complain(&format!("{}\n{hint}", Talk::BugTitle.text(screen.lang)));
+        screen.error(&format!("{}\n{hint}", Talk::BugTitle.text(screen.lang)));
     }
 }
 
-fn headline(run: &Run, end: &Report, screen: &mut Screen) {
-    let paint = if end.verdict.status == Status::Failed {
+fn print_headline(run: &Run, report: &Report, screen: &mut CliScreen) {
+    let paint = if report.verdict.status == Status::Failed {
         Paint::Bad
-    } else if end.verdict.status == Status::Passed && !end.outcomes.is_empty() {
+    } else if report.verdict.status == Status::Passed && !report.outcomes.is_empty() {
         Paint::Good
     } else {
         Paint::Bold
     };
-    if !screen.look.quiet {
+    if !screen.options.quiet {
         screen.line("");
     }
-    let text = words::headline(run, end, screen.lang);
-    screen.line(&screen.painted(&text, paint));
+    let text = words::headline(run, report, screen.lang);
+    screen.line(&screen.styled(&text, paint));
 }
 
-/// Counts the lines of each status, and lets the first few through.
-struct Folding {
-    most: usize,
+/// Limits the number of lines printed for each status.
+struct LineLimiter {
+    max: usize,
     counts: OrderedMap<Status, usize>,
 }
 
-impl Folding {
-    fn new(folds: bool) -> Self {
-        Folding { most: if folds { LINES_MAX } else { usize::MAX }, counts: OrderedMap::new() }
+impl LineLimiter {
+    fn new(is_limited: bool) -> Self {
+        LineLimiter {
+            max: if is_limited { MAX_LINES } else { usize::MAX },
+            counts: OrderedMap::new(),
+        }
     }
 
-    fn shows(&mut self, status: Status) -> bool {
+    fn admit(&mut self, status: Status) -> bool {
         let count = self.counts.entry(status).or_default();
         *count += 1;
-        *count <= self.most
+        *count <= self.max
     }
 
-    /// Says how many lines were left out.
-    fn finish(self, screen: &mut Screen) {
-        for (status, count) in self.counts.into_iter().filter(|(_, count)| *count > self.most) {
-            let count = [("count", (count - self.most).to_string())];
-            marked(status, &Results::MoreLines.fill(screen.lang, &count), screen);
+    /// Prints the number of omitted lines.
+    fn finish(self, screen: &mut CliScreen) {
+        for (status, count) in self.counts.into_iter().filter(|(_, count)| *count > self.max) {
+            let count = [("count", (count - self.max).to_string())];
+            print_status_line(status, &Results::MoreLines.fill(screen.lang, &count), screen);
         }
     }
 }
 
-/// A line behind the sign of its status.
-fn marked(status: Status, text: &str, screen: &mut Screen) {
+/// Prints a line prefixed with its status symbol.
+fn print_status_line(status: Status, text: &str, screen: &mut CliScreen) {
     if status == Status::Inconclusive {
-        return screen.wrapped("  ? ", text, Paint::Plain, 4);
+        return screen.write_wrapped("  ? ", text, Paint::Plain, 4);
     }
     let has_passed = status == Status::Passed;
     let paint = if has_passed { Paint::Plain } else { Paint::Bad };
-    screen.wrapped(&format!("  {} ", screen.mark(has_passed)), text, paint, 4);
+    screen.write_wrapped(&format!("  {} ", screen.status_mark(has_passed)), text, paint, 4);
 }
 
-/// Every expectation that somebody wrote, and the first few of the implicit ones.
-fn expectations(run: &Run, end: &Report, screen: &mut Screen) {
+/// Prints every explicit expectation, or the first few implicit ones.
+fn print_expectations(run: &Run, report: &Report, screen: &mut CliScreen) {
     let lang = screen.lang;
-    let mut folding = Folding::new(run.plan().is_bare && !screen.look.verbose);
-    for (number, (expectation, outcome)) in run.plan().expect.iter().zip(&end.outcomes).enumerate()
+    let mut limiter = LineLimiter::new(run.plan().is_bare && !screen.options.verbose);
+    for (number, (expectation, outcome)) in
+        run.plan().expect.iter().zip(&report.outcomes).enumerate()
     {
-        let status = end.verdict.expectation(number);
-        if !folding.shows(status) {
+        let status = report.verdict.expectation(number);
+        if !limiter.admit(status) {
             continue;
         }
         let mut title = expectations::title(&expectation.value, lang);
         if let (Status::Passed, Outcome::Held(Some(at))) = (status, outcome) {
             title = format!("{title} ({})", number_format::moment(lang, *at));
         }
-        marked(status, &title, screen);
-        if let (Status::Failed, Outcome::Broken(finding)) = (status, outcome) {
-            broken(&expectation.value, finding, run, screen);
+        print_status_line(status, &title, screen);
+        if let (Status::Failed, Outcome::Broken(violation)) = (status, outcome) {
+            print_violation(&expectation.value, violation, run, screen);
         }
     }
-    folding.finish(screen);
+    limiter.finish(screen);
 }
 
-/// The other reasons, then remarks and assumptions.
-fn findings(run: &Run, end: &Report, screen: &mut Screen) {
-    let (lang, in_full) = (screen.lang, screen.look.verbose);
-    let mut folding = Folding::new(!in_full);
-    for (status, text) in words::findings(run, end, lang, in_full) {
-        if folding.shows(status) {
-            marked(status, &text, screen);
+/// Prints the verdict's other reasons, then its remarks and assumptions.
+fn print_other_reasons(run: &Run, report: &Report, screen: &mut CliScreen) {
+    let (lang, verbose) = (screen.lang, screen.options.verbose);
+    let mut limiter = LineLimiter::new(!verbose);
+    for (status, text) in words::findings(run, report, lang, verbose) {
+        if limiter.admit(status) {
+            print_status_line(status, &text, screen);
         }
     }
-    folding.finish(screen);
-    let remarks = &end.verdict.remarks;
-    let shown = if in_full { remarks.len() } else { remarks.len().min(LINES_MAX) };
-    for remark in &remarks[..shown] {
-        screen.wrapped("  · ", &words::sentence(remark, run, end, lang), Paint::Warning, 4);
+    limiter.finish(screen);
+    let remarks = &report.verdict.remarks;
+    let visible = if verbose { remarks.len() } else { remarks.len().min(MAX_LINES) };
+    for remark in &remarks[..visible] {
+        screen.write_wrapped(
+            "  · ",
+            &words::sentence(remark, run, report, lang),
+            Paint::Warning,
+            4,
+        );
     }
-    if shown < remarks.len() {
-        let count = [("count", (remarks.len() - shown).to_string())];
-        screen.wrapped("  · ", &Results::MoreLines.fill(lang, &count), Paint::Warning, 4);
+    if visible < remarks.len() {
+        let count = [("count", (remarks.len() - visible).to_string())];
+        screen.write_wrapped("  · ", &Results::MoreLines.fill(lang, &count), Paint::Warning, 4);
     }
-    for assumption in &end.verdict.assumptions {
-        screen.wrapped("  · ", &words::assumption(assumption, lang), Paint::Dim, 4);
+    for assumption in &report.verdict.assumptions {
+        screen.write_wrapped("  · ", &words::assumption(assumption, lang), Paint::Dim, 4);
     }
 }
 
-/// Expected, seen, why.
-fn broken(expectation: &Expectation, finding: &Finding, run: &Run, screen: &mut Screen) {
+/// Prints the expected state, the observed state and the cause.
+fn print_violation(
+    expectation: &Expectation,
+    violation: &Finding,
+    run: &Run,
+    screen: &mut CliScreen,
+) {
     let lang = screen.lang;
     if !expectation.note().is_empty() {
-        detail(screen, Verdict::Expected.text(lang), &expectations::sentence(expectation, lang));
+        print_detail(
+            screen,
+            Verdict::Expected.text(lang),
+            &expectations::sentence(expectation, lang),
+        );
     }
-    let what = observed_values::sentence(&finding.seen, lang);
-    let args = [("seen", what), ("at", number_format::moment(lang, finding.at))];
-    detail(screen, Verdict::Seen.text(lang), &Verdict::SeenAt.fill(lang, &args));
-    let Some(seen) = run.seen() else { return };
-    let cause = run_summary::nearest_cause(expectation, (finding.at, finding.about.as_ref()), seen);
-    if let Some((at, text)) = cause.and_then(|id| run_summary::sentence(id, seen, lang)) {
+    let observed = observed_values::sentence(&violation.seen, lang);
+    let args = [("seen", observed), ("at", number_format::moment(lang, violation.at))];
+    print_detail(screen, Verdict::Seen.text(lang), &Verdict::SeenAt.fill(lang, &args));
+    let Some(observation) = run.seen() else { return };
+    let cause = run_summary::nearest_cause(
+        expectation,
+        (violation.at, violation.about.as_ref()),
+        observation,
+    );
+    if let Some((at, text)) = cause.and_then(|id| run_summary::sentence(id, observation, lang)) {
         let args = [("at", number_format::moment(lang, at)), ("cause", text)];
-        detail(screen, Verdict::Cause.text(lang), &Verdict::CauseAt.fill(lang, &args));
+        print_detail(screen, Verdict::Cause.text(lang), &Verdict::CauseAt.fill(lang, &args));
     }
 }
 
-fn detail(screen: &mut Screen, label: &str, text: &str) {
+fn print_detail(screen: &mut CliScreen, label: &str, text: &str) {
     let head = format!("      {}: ", padded(label, 15));
-    screen.wrapped(&head, text, Paint::Plain, 8 + 15);
+    screen.write_wrapped(&head, text, Paint::Plain, 8 + 15);
 }
 
-fn row(screen: &mut Screen, label: &str, text: &str) {
-    let head = format!("  {} ", screen.painted(&padded(label, LABEL), Paint::Dim));
-    let hang = 3 + LABEL.max(label.width());
-    screen.wrapped(&head, text, Paint::Plain, hang);
+fn print_row(screen: &mut CliScreen, label: &str, text: &str) {
+    let head = format!("  {} ", screen.styled(&padded(label, LABEL_WIDTH), Paint::Dim));
+    let indent = 3 + LABEL_WIDTH.max(label.width());
+    screen.write_wrapped(&head, text, Paint::Plain, indent);
 }
 
 fn padded(label: &str, width: usize) -> String {
     format!("{label}{}", " ".repeat(width.saturating_sub(label.width())))
 }
 
-fn heading(screen: &mut Screen, text: &str) {
-    screen.line(&screen.painted(text, Paint::Bold));
+fn print_heading(screen: &mut CliScreen, text: &str) {
+    screen.line(&screen.styled(text, Paint::Bold));
 }
 
-/// Pods that are not ready at the end, with what their status says. What the cluster has on each machine
-/// is left out where the machine is silent.
-fn unready(seen: &Observation, screen: &mut Screen) {
+/// Prints the pods that are not ready at the end, with their status. Per-node system pods on unreachable
+/// nodes are omitted.
+fn print_unready_pods(observation: &Observation, screen: &mut CliScreen) {
     let lang = screen.lang;
-    let unready: Vec<&Pod> = seen
+    let unready: Vec<&Pod> = observation
         .model
         .of::<Pod>()
-        .filter(|pod| !pod.is_well() && !pod.is_terminal() && !is_lost_with_machine(pod, seen))
+        .filter(|pod| {
+            !pod.is_well() && !pod.is_terminal() && !is_system_pod_on_lost_node(pod, observation)
+        })
         .collect();
     if unready.is_empty() {
         return;
     }
     let text = format!("{} ({})", Verdict::NotReady.text(lang), unready.len());
-    heading(screen, &text);
-    for pod in unready.iter().take(PODS_MAX) {
-        let why = crate::cli::object_state::why_not_ready(pod, &seen.model);
+    print_heading(screen, &text);
+    for pod in unready.iter().take(MAX_LISTED_PODS) {
+        let reason = crate::cli::object_state::why_not_ready(pod, &observation.model);
         let name = crate::cli::object_state::name(Kind::Pod, &pod.metadata.key());
-        let lead = if screen.look.plain { "  " } else { "  ○ " };
-        screen.wrapped(lead, &format!("{name}: {why}"), Paint::Plain, 4);
+        let prefix = if screen.options.plain { "  " } else { "  ○ " };
+        screen.write_wrapped(prefix, &format!("{name}: {reason}"), Paint::Plain, 4);
     }
-    if unready.len() > PODS_MAX {
+    if unready.len() > MAX_LISTED_PODS {
         screen.line("  …");
     }
 }
 
-/// Whether a pod is one of those that the cluster has on each machine, and the machine is silent.
-fn is_lost_with_machine(pod: &Pod, seen: &Observation) -> bool {
-    let of_machine = |owner: &OwnerReference| matches!(owner.kind, Kind::DaemonSet | Kind::Node);
+/// Whether a pod is a per-node system pod on an unreachable node.
+fn is_system_pod_on_lost_node(pod: &Pod, observation: &Observation) -> bool {
+    let is_per_node = |owner: &OwnerReference| matches!(owner.kind, Kind::DaemonSet | Kind::Node);
     let key = ObjectKey::new("", pod.spec.node_name.clone());
-    let node = || seen.model.get(Kind::Node, &key).and_then(Node::of);
+    let node = || observation.model.get(Kind::Node, &key).and_then(Node::of);
     is_of_system(pod)
-        && pod.metadata.controller().is_some_and(of_machine)
+        && pod.metadata.controller().is_some_and(is_per_node)
         && node().is_some_and(|node| {
             let ready = node.status.conditions.get(READY.as_str());
-            ready.is_some_and(|own| own.status == ConditionStatus::Unknown)
+            ready.is_some_and(|condition| condition.status == ConditionStatus::Unknown)
         })
 }
 
-fn counts(plan: &Plan, seen: &Observation, end: &Report, screen: &mut Screen) {
+fn print_counts(plan: &Plan, observation: &Observation, report: &Report, screen: &mut CliScreen) {
     let lang = screen.lang;
     let number = |number: u64| number_format::count(lang, number);
-    heading(screen, Verdict::Counts.text(lang));
-    row(screen, Verdict::VirtualTime.text(lang), &number_format::moment(lang, end.end));
-    row(screen, Verdict::Delivered.text(lang), &number(end.delivered));
+    print_heading(screen, Verdict::Counts.text(lang));
+    print_row(screen, Verdict::VirtualTime.text(lang), &number_format::moment(lang, report.end));
+    print_row(screen, Verdict::Delivered.text(lang), &number(report.delivered));
     if plan.by_hand.is_some() {
-        row(screen, Compares::Actions.text(lang), &number(seen.upkeep.actions));
-        let downtime = number_format::span(lang, seen.upkeep.downtime(end.end));
-        row(screen, Compares::Downtime.text(lang), &downtime);
+        print_row(screen, Compares::Actions.text(lang), &number(observation.upkeep.actions));
+        let downtime = number_format::span(lang, observation.upkeep.downtime(report.end));
+        print_row(screen, Compares::Downtime.text(lang), &downtime);
     } else {
         if !plan.is_etcd_alone() {
-            pods(seen, screen);
+            print_pod_counts(observation, screen);
         }
-        etcd(seen, end.end, screen);
+        print_etcd_counts(observation, report.end, screen);
     }
-    let by_service = seen.metrics.requests.iter().map(|(key, own)| (key.name.as_str(), own));
-    let by_client = seen.metrics.clients.iter().map(|(name, own)| (client_name(lang, name), own));
-    // A sum over the clients of one Service would hide that orders fail while pages load.
-    let is_shared = seen.metrics.clients.len() > seen.metrics.requests.len();
+    let by_service =
+        observation.metrics.requests.iter().map(|(key, counts)| (key.name.as_str(), counts));
+    let by_client =
+        observation.metrics.clients.iter().map(|(name, counts)| (client_name(lang, name), counts));
+    // A total per Service would hide that one client fails while another succeeds.
+    let is_shared = observation.metrics.clients.len() > observation.metrics.requests.len();
     let rows: Vec<_> = if is_shared { by_client.collect() } else { by_service.collect() };
     for (name, counts) in rows {
         let share = number_format::percent(lang, counts.availability());
@@ -282,63 +311,66 @@ fn counts(plan: &Plan, seen: &Observation, end: &Report, screen: &mut Screen) {
             ("percent", Verdict::Percent.fill(lang, &[("number", share)])),
         ];
         let label = Verdict::Requests.fill(lang, &[("service", name)]);
-        row(screen, &label, &Verdict::RequestsText.fill(lang, &args));
+        print_row(screen, &label, &Verdict::RequestsText.fill(lang, &args));
     }
 }
 
-/// Pods, and what etcd did.
-fn pods(seen: &Observation, screen: &mut Screen) {
+fn print_pod_counts(observation: &Observation, screen: &mut CliScreen) {
     let lang = screen.lang;
     let number = |number: u64| number_format::count(lang, number);
-    let (there, ready) = run_summary::pods(seen, false);
-    let of = |counts: &crate::kernel::OrderedMap<Kind, u64>| {
+    let (total, ready) = run_summary::pod_counts(observation, false);
+    let pod_count = |counts: &crate::kernel::OrderedMap<Kind, u64>| {
         counts.get(&Kind::Pod).copied().unwrap_or(0)
     };
     let args = [
-        ("created", number(of(&seen.metrics.created))),
-        ("deleted", number(of(&seen.metrics.deleted))),
+        ("created", number(pod_count(&observation.metrics.created))),
+        ("deleted", number(pod_count(&observation.metrics.deleted))),
         ("ready", number(ready as u64)),
-        ("now", number(there as u64)),
+        ("now", number(total as u64)),
     ];
-    row(screen, Verdict::Pods.text(lang), &Verdict::PodsText.fill(lang, &args));
-    let (there, ready) = run_summary::pods(seen, true);
-    if there > 0 {
-        let args = [("ready", number(ready as u64)), ("now", number(there as u64))];
-        row(screen, Verdict::SystemPods.text(lang), &Verdict::SystemPodsText.fill(lang, &args));
+    print_row(screen, Verdict::Pods.text(lang), &Verdict::PodsText.fill(lang, &args));
+    let (total, ready) = run_summary::pod_counts(observation, true);
+    if total > 0 {
+        let args = [("ready", number(ready as u64)), ("now", number(total as u64))];
+        print_row(
+            screen,
+            Verdict::SystemPods.text(lang),
+            &Verdict::SystemPodsText.fill(lang, &args),
+        );
     }
 }
 
-fn etcd(seen: &Observation, now: SimTime, screen: &mut Screen) {
+fn print_etcd_counts(observation: &Observation, now: SimTime, screen: &mut CliScreen) {
     let lang = screen.lang;
     let number = |number: u64| number_format::count(lang, number);
-    let leaderless: Span = run_summary::leaderless(seen, now);
+    let leaderless: Span = run_summary::leaderless_time(observation, now);
     let args = [
-        ("revisions", number(u64::try_from(seen.model.writes()).unwrap_or(0))),
-        ("elections", number(seen.metrics.elections)),
+        ("revisions", number(u64::try_from(observation.model.writes()).unwrap_or(0))),
+        ("elections", number(observation.metrics.elections)),
         ("leaderless", number_format::span(lang, leaderless)),
     ];
-    row(screen, Verdict::Writes.text(lang), &Verdict::WritesText.fill(lang, &args));
-    let Some(checks) = seen.etcd_checks() else { return };
+    print_row(screen, Verdict::Writes.text(lang), &Verdict::WritesText.fill(lang, &args));
+    let Some(checks) = observation.etcd_checks() else { return };
     let requests = checks.requests();
     if requests.answered + requests.failed > 0 {
         let args = [("answered", number(requests.answered)), ("failed", number(requests.failed))];
-        row(screen, EtcdWords::Load.text(lang), &EtcdWords::LoadCounts.fill(lang, &args));
+        print_row(screen, EtcdWords::Load.text(lang), &EtcdWords::LoadCounts.fill(lang, &args));
     }
     let reached: Vec<&str> = checks.reached().map(|situation| situation.name()).collect();
     if !reached.is_empty() {
-        row(screen, EtcdWords::Reached.text(lang), &reached.join(", "));
+        print_row(screen, EtcdWords::Reached.text(lang), &reached.join(", "));
     }
 }
 
-fn bookmarks(plan: &Plan, end: &Report, screen: &mut Screen) {
+fn print_bookmarks(plan: &Plan, report: &Report, screen: &mut CliScreen) {
     let lang = screen.lang;
     if plan.bookmarks.is_empty() {
         return;
     }
-    heading(screen, Verdict::Bookmarks.text(lang));
+    print_heading(screen, Verdict::Bookmarks.text(lang));
     for (number, mark) in plan.bookmarks.iter().enumerate() {
-        let at = end.bookmarks.get(&number).map(|at| number_format::moment(lang, *at));
+        let at = report.bookmarks.get(&number).map(|at| number_format::moment(lang, *at));
         let at = at.unwrap_or_else(|| Verdict::NotReached.text(lang).to_owned());
-        row(screen, &mark.name.value, &format!("{at:>11}  {}", mark.note));
+        print_row(screen, &mark.name.value, &format!("{at:>11}  {}", mark.note));
     }
 }

@@ -1,4 +1,4 @@
-//! The file that `--trace` and `--record` write: one JSON object a line.
+//! The file format of `--trace` and `--record`: one JSON object per line.
 //!
 //! ```json
 //! {"prova":"recording","v":1,"version":"0.2.0","engine":"…","files":["a.ron"],"seed":1,"texts":{…}}
@@ -6,8 +6,8 @@
 //! {"checkpoint":{"t_ns":10000000000,"delivered":9120,"digest":"…"}}
 //! ```
 //!
-//! The header carries the texts, so a recording replays where the files are not. A recording has
-//! no lines of events; a trace has.
+//! The header embeds the input texts, so a recording can be replayed without the files. A trace also has
+//! event lines; a recording does not.
 
 use std::io::{BufWriter, Write as _};
 
@@ -23,29 +23,28 @@ use crate::texts::Lang;
 use crate::texts::cli::Talk;
 use crate::texts::escaping::{printable, restored_json};
 
-use crate::cli::engine_fingerprint::Build;
-use crate::cli::prepared_run::Prepared;
+use crate::cli::engine_fingerprint::BuildIdentity;
+use crate::cli::prepared_run::PreparedPlan;
 use crate::cli::reports::output_files::Destination;
-use crate::cli::run_playback_loop::Reader;
+use crate::cli::run_playback_loop::RunReader;
 
-/// The version of the form.
-pub(in crate::cli) const VERSION: u32 = 1;
+pub(in crate::cli) const FORMAT_VERSION: u32 = 1;
 
-/// The first line.
+/// The first line of a recording.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub(in crate::cli) struct Header {
+#[serde(rename = "Header")]
+pub(in crate::cli) struct RecordingHeader {
     /// Always `recording`.
     prova: String,
-    /// The version of the form.
+    /// The format version.
     v: u32,
     /// The version of Prova.
     pub(in crate::cli) version: String,
-    /// The fingerprint of its engine; 0.1.0 wrote none.
+    /// The engine's fingerprint. Version 0.1.0 did not write one.
     #[serde(default)]
     pub(in crate::cli) engine: Option<String>,
     /// The names that were loaded.
     pub(in crate::cli) files: Vec<String>,
-    /// The seed.
     pub(in crate::cli) seed: u64,
     /// `--nodes`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -59,42 +58,42 @@ pub(in crate::cli) struct Header {
     /// `--create-namespace`.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub(in crate::cli) create_namespace: bool,
-    /// Folders of which all manifests were named.
+    /// The directories whose manifests were all given.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub(in crate::cli) folders: Vec<String>,
-    /// The entries of `--catalog`; they are among the texts.
+    /// The `--catalog` files, whose contents are in `texts`.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub(in crate::cli) catalog: Vec<String>,
-    /// Whether lines of events follow.
+    /// Whether event lines follow.
     #[serde(default)]
     pub(in crate::cli) events: bool,
     /// Every text that was read.
     pub(in crate::cli) texts: OrderedMap<String, String>,
 }
 
-impl Header {
-    /// The header for a run that is about to be played.
-    pub(in crate::cli) fn of(staged: &Prepared, seed: u64, events: bool) -> Self {
-        let Build { version, engine } = Build::current();
-        Header {
+impl RecordingHeader {
+    /// Builds the header for a run that is about to start.
+    pub(in crate::cli) fn new(prepared: &PreparedPlan, seed: u64, events: bool) -> Self {
+        let BuildIdentity { version, engine } = BuildIdentity::current();
+        RecordingHeader {
             prova: "recording".to_owned(),
-            v: VERSION,
+            v: FORMAT_VERSION,
             version,
             engine,
-            files: staged.names.clone(),
+            files: prepared.names.clone(),
             seed,
-            nodes: staged.overrides.nodes,
-            until: staged.overrides.until.clone(),
-            set: staged.overrides.settings.clone(),
-            create_namespace: staged.overrides.namespaces,
-            folders: staged.overrides.folders.clone(),
-            catalog: staged.shelf.catalog.clone(),
+            nodes: prepared.overrides.nodes,
+            until: prepared.overrides.until.clone(),
+            set: prepared.overrides.settings.clone(),
+            create_namespace: prepared.overrides.namespaces,
+            folders: prepared.overrides.folders.clone(),
+            catalog: prepared.sources.catalog.clone(),
             events,
-            texts: staged.shelf.read_so_far(),
+            texts: prepared.sources.read_so_far(),
         }
     }
 
-    /// What stood in place of the files' words.
+    /// The command-line overrides of the recorded run.
     pub(in crate::cli) fn overrides(&self) -> Overrides {
         Overrides {
             seed: Some(self.seed),
@@ -107,40 +106,38 @@ impl Header {
     }
 }
 
-/// A recording, read.
 #[derive(Clone, Debug)]
-pub(in crate::cli) struct Recording {
-    /// The first line.
-    pub(in crate::cli) header: Header,
-    /// The lines of events, as written.
+pub(in crate::cli) struct ParsedRecording {
+    pub(in crate::cli) header: RecordingHeader,
+    /// The unparsed event lines.
     pub(in crate::cli) events: Vec<String>,
-    /// The digests.
     pub(in crate::cli) checkpoints: Vec<Checkpoint>,
 }
 
 #[derive(Deserialize)]
-struct Mark {
+#[serde(rename = "Mark")]
+struct CheckpointLine {
     checkpoint: Checkpoint,
 }
 
-impl Recording {
-    /// Reads the text of a recording.
+impl ParsedRecording {
+    /// Parses a recording.
     ///
-    /// Errors: a sentence that says why it is none.
-    pub(in crate::cli) fn read(text: &str, lang: Lang) -> Result<Self, String> {
+    /// Errors: a message that explains why the text is not a recording.
+    pub(in crate::cli) fn parse(text: &str, lang: Lang) -> Result<Self, String> {
         let mut lines = text.lines().zip(1u64..).filter(|(line, _)| !line.trim().is_empty());
         let first = lines.next().map(|(line, _)| line).unwrap_or_default();
-        let header: Header = match serde_json::from_str(first) {
+        let header: RecordingHeader = match serde_json::from_str(first) {
             Ok(header) => header,
-            Err(_) => return Err(newer(first, lang)),
+            Err(_) => return Err(header_error(first, lang)),
         };
-        if header.v != VERSION || header.prova != "recording" {
-            return Err(newer(first, lang));
+        if header.v != FORMAT_VERSION || header.prova != "recording" {
+            return Err(header_error(first, lang));
         }
-        let mut recording = Recording { header, events: Vec::new(), checkpoints: Vec::new() };
+        let mut recording = ParsedRecording { header, events: Vec::new(), checkpoints: Vec::new() };
         for (line, number) in lines {
             if line.starts_with("{\"checkpoint\"") {
-                let mark: Result<Mark, _> = serde_json::from_str(line);
+                let mark: Result<CheckpointLine, _> = serde_json::from_str(line);
                 let bad = |_| Talk::BadLine.fill(lang, &[("line", number.to_string())]);
                 recording.checkpoints.push(mark.map_err(bad)?.checkpoint);
             } else if line.starts_with('{') {
@@ -156,68 +153,72 @@ impl Recording {
     }
 }
 
-/// Why a first line is no header: perhaps because it is a later Prova's.
-fn newer(line: &str, lang: Lang) -> String {
+/// The error message for an invalid header, which may be from a newer Prova.
+fn header_error(line: &str, lang: Lang) -> String {
     let value: Option<serde_json::Value> = serde_json::from_str(line).ok();
     let version =
         value.as_ref().filter(|value| value["prova"] == "recording").map(|value| &value["v"]);
-    match version.and_then(serde_json::Value::as_u64).filter(|found| *found != u64::from(VERSION)) {
-        Some(found) => {
-            let args = [("found", found.to_string()), ("known", VERSION.to_string())];
+    match version
+        .and_then(serde_json::Value::as_u64)
+        .filter(|version| *version != u64::from(FORMAT_VERSION))
+    {
+        Some(version) => {
+            let args = [("found", version.to_string()), ("known", FORMAT_VERSION.to_string())];
             Talk::NewerRecording.fill(lang, &args)
         }
         None => Talk::NoHeader.text(lang).to_owned(),
     }
 }
 
-/// Writes a recording while the run plays.
-pub(in crate::cli) struct Writer {
+/// Writes a recording during a run.
+pub(in crate::cli) struct RecordingWriter {
     out: BufWriter<Destination>,
     events: bool,
-    failed: Option<std::io::Error>,
+    error: Option<std::io::Error>,
 }
 
-impl Writer {
+impl RecordingWriter {
     /// Writes the header.
-    pub(in crate::cli) fn new(out: Destination, header: &Header) -> Self {
-        let mut writer = Writer { out: BufWriter::new(out), events: header.events, failed: None };
-        writer.line(&json!(header).to_string());
+    pub(in crate::cli) fn new(out: Destination, header: &RecordingHeader) -> Self {
+        let mut writer =
+            RecordingWriter { out: BufWriter::new(out), events: header.events, error: None };
+        writer.write_line(&json!(header).to_string());
         writer
     }
 
-    /// Puts the whole recording in its place.
+    /// Flushes the recording and commits it to its destination.
     ///
-    /// Errors: why not everything could be written.
+    /// Errors: the first write error.
     pub(in crate::cli) fn close(mut self) -> std::io::Result<()> {
-        self.failed.map_or(Ok(()), Err)?;
+        self.error.map_or(Ok(()), Err)?;
         self.out.flush()?;
         self.out.get_mut().commit()
     }
 
-    fn line(&mut self, text: &str) {
-        if self.failed.is_none()
-            && let Err(why) = writeln!(self.out, "{}", printable(text))
+    fn write_line(&mut self, text: &str) {
+        if self.error.is_none()
+            && let Err(error) = writeln!(self.out, "{}", printable(text))
         {
-            self.failed = Some(why);
+            self.error = Some(error);
         }
     }
 }
 
-impl Reader for Writer {
-    fn fact(&mut self, id: FactId, seen: &Observation) {
+impl RunReader for RecordingWriter {
+    fn on_fact(&mut self, id: FactId, observation: &Observation) {
         if self.events {
-            for line in trace_lines(&seen.facts, id, &seen.directory) {
-                self.line(&line);
+            for line in trace_lines(&observation.facts, id, &observation.directory) {
+                self.write_line(&line);
             }
         }
     }
 
-    fn mark(&mut self, _run: &Run, checkpoint: &Checkpoint) {
-        self.line(&json!({ "checkpoint": checkpoint }).to_string());
+    fn on_checkpoint(&mut self, _run: &Run, checkpoint: &Checkpoint) {
+        self.write_line(&json!({ "checkpoint": checkpoint }).to_string());
     }
 
-    fn enough(&self) -> bool {
-        self.failed.is_some()
+    fn is_done(&self) -> bool {
+        self.error.is_some()
     }
 }
 
@@ -226,8 +227,8 @@ mod tests {
     use super::*;
 
     #[test]
-    fn what_is_no_recording_says_why() {
-        let wrong = [
+    fn invalid_header_is_rejected_with_a_reason() {
+        let cases = [
             ("", "ilk satırda başlık yok"),
             ("apiVersion: v1", "ilk satırda başlık yok"),
             (
@@ -235,24 +236,28 @@ mod tests {
                 "kayıt biçiminin sürümü 9; bu Prova 1 sürümünü okur",
             ),
         ];
-        for (text, why) in wrong {
-            assert_eq!(Recording::read(text, Lang::Tr).map(|_| ()), Err(why.to_owned()), "{text}");
+        for (text, error) in cases {
+            assert_eq!(
+                ParsedRecording::parse(text, Lang::Tr).map(|_| ()),
+                Err(error.to_owned()),
+                "{text}"
+            );
         }
     }
 
     #[test]
-    fn a_broken_line_is_named_by_its_number() {
+    fn invalid_line_is_reported_with_its_number() {
         let header = r#"{"prova":"recording","v":1,"version":"0","files":[],"seed":1,"texts":{}}"#;
         let text = format!("{header}\n\nnonsense\n");
         assert_eq!(
-            Recording::read(&text, Lang::En).map(|_| ()),
+            ParsedRecording::parse(&text, Lang::En).map(|_| ()),
             Err("line 3 cannot be read".into())
         );
         let text = format!("{header}\n{{\"checkpoint\":{{}}}}\n");
         assert_eq!(
-            Recording::read(&text, Lang::En).map(|_| ()),
+            ParsedRecording::parse(&text, Lang::En).map(|_| ()),
             Err("line 2 cannot be read".into())
         );
-        assert!(Recording::read(header, Lang::En).is_err());
+        assert!(ParsedRecording::parse(header, Lang::En).is_err());
     }
 }

@@ -12,78 +12,82 @@ use crate::texts::Key as _;
 use crate::texts::Lang;
 use crate::texts::verdict::Verdict;
 
-use crate::cli::exit_codes::Exit;
+use crate::cli::exit_codes::CliExit;
 use crate::cli::expectations;
 pub(in crate::cli) use crate::narration::failure_cause::{nearest_cause, sentence};
 use crate::narration::{unfinished_drains, verdict as words};
 
-use crate::cli::prepared_run::Prepared;
+use crate::cli::prepared_run::PreparedPlan;
 
-/// The version of the JSON.
+/// The schema identifier of the JSON report.
 const SCHEMA: &str = "prova.report/1";
 
-/// The exit code of a verdict.
-pub(in crate::cli) fn exit_of(verdict: &crate::lab::Verdict) -> Exit {
+pub(in crate::cli) fn exit_code(verdict: &crate::lab::Verdict) -> CliExit {
     if verdict.found_a_bug() {
-        Exit::Bug
+        CliExit::Bug
     } else if verdict.status == Status::Passed {
-        Exit::Fine
+        CliExit::Success
     } else if verdict.status == Status::Inconclusive {
-        Exit::Untold
+        CliExit::Inconclusive
     } else {
-        Exit::Failed
+        CliExit::Failed
     }
 }
 
-/// The assumptions of a verdict, for programs.
+/// The assumptions of a verdict as localized strings.
 pub(in crate::cli) fn assumptions(verdict: &crate::lab::Verdict, lang: Lang) -> Vec<String> {
-    verdict.assumptions.iter().map(|own| words::assumption(own, lang)).collect()
+    verdict.assumptions.iter().map(|assumption| words::assumption(assumption, lang)).collect()
 }
 
-/// Pods at the end, those of the cluster itself (`of_system`) or all others: how many there are, and
-/// how many are ready.
-pub(in crate::cli) fn pods(seen: &Observation, of_system: bool) -> (usize, usize) {
-    let own = seen.model.of::<Pod>().filter(|pod| is_of_system(pod) == of_system);
-    own.fold((0, 0), |(there, ready), pod| (there + 1, ready + usize::from(pod.is_ready())))
+/// The total and ready counts of either the system pods or all other pods.
+pub(in crate::cli) fn pod_counts(observation: &Observation, system: bool) -> (usize, usize) {
+    let pods = observation.model.of::<Pod>().filter(|pod| is_of_system(pod) == system);
+    pods.fold((0, 0), |(total, ready), pod| (total + 1, ready + usize::from(pod.is_ready())))
 }
 
-/// How long etcd was without a leader until `now`, in all.
-pub(in crate::cli) fn leaderless(seen: &Observation, now: SimTime) -> Span {
-    seen.metrics.leaderless_until(now).map(|(_, span)| span).sum()
+/// The total time that etcd had no leader until `now`.
+pub(in crate::cli) fn leaderless_time(observation: &Observation, now: SimTime) -> Span {
+    observation.metrics.leaderless_until(now).map(|(_, span)| span).sum()
 }
 
-/// The properties of etcd that broke.
+/// The violated etcd properties.
 fn broken_properties(run: &Run, lang: Lang) -> Vec<Value> {
-    let all = run.broken_properties().iter();
-    all.map(|own| {
-        json!({
-            "property": own.property.name(),
-            "at_ns": own.at.as_nanos(),
-            "excuse": own.excuse,
-            "text": words::broken_property(own, lang),
+    let violations = run.broken_properties().iter();
+    violations
+        .map(|violation| {
+            json!({
+                "property": violation.property.name(),
+                "at_ns": violation.at.as_nanos(),
+                "excuse": violation.excuse,
+                "text": words::broken_property(violation, lang),
+            })
         })
-    })
-    .collect()
+        .collect()
 }
 
-/// The whole report for programs.
-pub(in crate::cli) fn to_json(staged: &Prepared, run: &Run, report: &Report, lang: Lang) -> Value {
+/// The full report as JSON.
+pub(in crate::cli) fn to_json(
+    prepared: &PreparedPlan,
+    run: &Run,
+    report: &Report,
+    lang: Lang,
+) -> Value {
     let plan = run.plan();
-    let verdict = match exit_of(&report.verdict) {
-        Exit::Fine => "passed",
-        Exit::Bug => "broken",
-        Exit::Untold => "untold",
-        Exit::Failed
-        | Exit::Usage
-        | Exit::Invalid
-        | Exit::Differs
-        | Exit::Files
-        | Exit::Kubectl(_) => "failed",
+    let verdict = match exit_code(&report.verdict) {
+        CliExit::Success => "passed",
+        CliExit::Bug => "broken",
+        CliExit::Inconclusive => "untold",
+        CliExit::Failed
+        | CliExit::Usage
+        | CliExit::Invalid
+        | CliExit::Mismatch
+        | CliExit::Io
+        | CliExit::Kubectl(_) => "failed",
     };
     let violations: Vec<Value> = report
         .violations
         .iter()
-        .map(|one| json!({"law": one.law, "at_ns": one.at.as_nanos(), "seen": one.seen}))
+        .map(|violation| json!({"law": violation.law, "at_ns": violation.at.as_nanos(), "seen": violation.seen}))
         .collect();
     let bookmarks: Vec<Value> = plan
         .bookmarks
@@ -97,7 +101,7 @@ pub(in crate::cli) fn to_json(staged: &Prepared, run: &Run, report: &Report, lan
     let mut value = json!({
         "schema": SCHEMA,
         "title": plan.title,
-        "files": staged.names,
+        "files": prepared.names,
         "seed": report.seed,
         "kubernetes": plan.cluster.kubernetes.to_string(),
         "nodes": plan.cluster.nodes.len(),
@@ -107,48 +111,53 @@ pub(in crate::cli) fn to_json(staged: &Prepared, run: &Run, report: &Report, lan
         "assumptions": assumptions(&report.verdict, lang),
         "digest": report.digest.to_string(),
         "events_delivered": report.delivered,
-        "expectations": expectations(run, report, lang),
+        "expectations": expectations_json(run, report, lang),
         "violations": violations,
         "properties": broken_properties(run, lang),
-        "doubts": report.verdict.caveats().map(|doubt| json!({
-            "object": doubt.object, "field": doubt.field, "could": words::caveat(doubt, lang),
+        "doubts": report.verdict.caveats().map(|caveat| json!({
+            "object": caveat.object, "field": caveat.field, "could": words::caveat(caveat, lang),
         })).collect::<Vec<_>>(),
         "bookmarks": bookmarks,
-        "drains": drains(report),
-        "remarks": remarks(staged, run, report, lang),
-        "again": staged.again(report.seed),
+        "drains": drains_json(report),
+        "remarks": remarks_json(prepared, run, report, lang),
+        "again": prepared.rerun_command(report.seed),
     });
-    if let Some(seen) = run.seen() {
+    if let Some(observation) = run.seen() {
         let remarks = report.verdict.remarks.iter();
-        let idle = remarks.filter(|own| matches!(own, Cause::Object(..) | Cause::Host(_)));
-        value["idle"] = idle.map(|own| words::sentence(own, run, report, Lang::En)).collect();
-        value["counts"] = counts(seen, run.now());
-        value["requests"] = requests(seen);
-        value["not_ready"] = not_ready(seen);
+        let idle = remarks.filter(|cause| matches!(cause, Cause::Object(..) | Cause::Host(_)));
+        value["idle"] = idle.map(|cause| words::sentence(cause, run, report, Lang::En)).collect();
+        value["counts"] = counts_json(observation, run.now());
+        value["requests"] = requests_json(observation);
+        value["not_ready"] = unready_pods_json(observation);
     }
     value
 }
 
-fn drains(report: &Report) -> Value {
-    let causes = report.verdict.reasons.iter().map(|own| &own.cause);
+fn drains_json(report: &Report) -> Value {
+    let causes = report.verdict.reasons.iter().map(|reason| &reason.cause);
     let drain = |cause: &Cause| {
-        let Cause::Drain(one) = cause else { return None };
-        let ended = matches!(one.why, unfinished_drains::Why::Failed(_));
-        Some(json!({"node": one.node.as_str(), "ended": ended, "seen": one.text(Lang::En)}))
+        let Cause::Drain(drain) = cause else { return None };
+        let ended = matches!(drain.why, unfinished_drains::Why::Failed(_));
+        Some(json!({"node": drain.node.as_str(), "ended": ended, "seen": drain.text(Lang::En)}))
     };
     causes.chain(&report.verdict.remarks).filter_map(drain).collect()
 }
 
-fn remarks(staged: &Prepared, run: &Run, report: &Report, lang: Lang) -> Value {
-    let halted = report.verdict.remarks.iter().filter(|own| matches!(own, Cause::ControlPlane(_)));
-    let dns = report.verdict.assumptions.iter().filter(|own| **own == Assumption::DnsResolves);
-    let all = staged.remarks.iter().cloned();
-    let all = all.chain(halted.map(|own| words::sentence(own, run, report, lang)));
-    all.chain(dns.map(|own| words::assumption(own, lang))).collect()
+fn remarks_json(prepared: &PreparedPlan, run: &Run, report: &Report, lang: Lang) -> Value {
+    let halted =
+        report.verdict.remarks.iter().filter(|cause| matches!(cause, Cause::ControlPlane(_)));
+    let dns = report
+        .verdict
+        .assumptions
+        .iter()
+        .filter(|assumption| **assumption == Assumption::DnsResolves);
+    let texts = prepared.remarks.iter().cloned();
+    let texts = texts.chain(halted.map(|cause| words::sentence(cause, run, report, lang)));
+    texts.chain(dns.map(|assumption| words::assumption(assumption, lang))).collect()
 }
 
-fn expectations(run: &Run, report: &Report, lang: Lang) -> Value {
-    let one = |(number, (expectation, outcome)): (usize, (&Expectation, &Outcome))| {
+fn expectations_json(run: &Run, report: &Report, lang: Lang) -> Value {
+    let to_entry = |(number, (expectation, outcome)): (usize, (&Expectation, &Outcome))| {
         let mut value = json!({
             "kind": expectation.word(),
             "note": expectation.note(),
@@ -158,13 +167,16 @@ fn expectations(run: &Run, report: &Report, lang: Lang) -> Value {
         });
         match outcome {
             Outcome::Held(at) => value["at_ns"] = json!(at.map(|at| at.as_nanos())),
-            Outcome::Broken(finding) => {
-                value["at_ns"] = json!(finding.at.as_nanos());
-                value["seen"] = json!(finding.seen);
-                let cause = run.seen().and_then(|seen| {
-                    let id =
-                        nearest_cause(expectation, (finding.at, finding.about.as_ref()), seen)?;
-                    let (at, text) = sentence(id, seen, lang)?;
+            Outcome::Broken(violation) => {
+                value["at_ns"] = json!(violation.at.as_nanos());
+                value["seen"] = json!(violation.seen);
+                let cause = run.seen().and_then(|observation| {
+                    let id = nearest_cause(
+                        expectation,
+                        (violation.at, violation.about.as_ref()),
+                        observation,
+                    )?;
+                    let (at, text) = sentence(id, observation, lang)?;
                     Some(json!({"fact": id.0, "at_ns": at.as_nanos(), "text": text}))
                 });
                 value["cause"] = json!(cause);
@@ -172,49 +184,58 @@ fn expectations(run: &Run, report: &Report, lang: Lang) -> Value {
         }
         value
     };
-    let written = run.plan().expect.iter().map(|own| &own.value).zip(&report.outcomes);
-    let implicit = report.verdict.reasons.iter().filter_map(|own| implicit(own, run, report, lang));
-    written.enumerate().map(one).chain(implicit).collect()
+    let explicit = run.plan().expect.iter().map(|check| &check.value).zip(&report.outcomes);
+    let implicit = report
+        .verdict
+        .reasons
+        .iter()
+        .filter_map(|reason| implicit_expectation_json(reason, run, report, lang));
+    explicit.enumerate().map(to_entry).chain(implicit).collect()
 }
 
-/// A reason as the broken expectation that nobody had to write.
-fn implicit(reason: &Reason, run: &Run, report: &Report, lang: Lang) -> Option<Value> {
-    let seen = || words::sentence(&reason.cause, run, report, Lang::En);
-    let (kind, expected, seen) = if let Cause::Command(failure) = &reason.cause {
+/// Formats a verdict's reason as a violated implicit expectation.
+fn implicit_expectation_json(
+    reason: &Reason,
+    run: &Run,
+    report: &Report,
+    lang: Lang,
+) -> Option<Value> {
+    let observed = || words::sentence(&reason.cause, run, report, Lang::En);
+    let (kind, expected, observed) = if let Cause::Command(failure) = &reason.cause {
         ("accepted", Verdict::Accepted, words::failure(failure, run, Lang::En))
     } else if matches!(reason.cause, Cause::Drain(_)) {
-        ("drained", Verdict::Drained, seen())
+        ("drained", Verdict::Drained, observed())
     } else if matches!(reason.cause, Cause::Object(..) | Cause::Host(_)) {
-        ("up", Verdict::Up, seen())
+        ("up", Verdict::Up, observed())
     } else {
         return None;
     };
     let (expected, open) = (expected.text(lang), reason.status == Status::Inconclusive);
     Some(
-        json!({"kind": kind, "note": "", "expected": expected, "held": false, "open": open, "seen": seen}),
+        json!({"kind": kind, "note": "", "expected": expected, "held": false, "open": open, "seen": observed}),
     )
 }
 
-fn counts(seen: &Observation, end: SimTime) -> Value {
-    let (now, ready) = pods(seen, false);
-    let (system, system_ready) = pods(seen, true);
-    let of = |counts: &crate::kernel::OrderedMap<Kind, u64>| {
+fn counts_json(observation: &Observation, end: SimTime) -> Value {
+    let (now, ready) = pod_counts(observation, false);
+    let (system, system_ready) = pod_counts(observation, true);
+    let pod_count = |counts: &crate::kernel::OrderedMap<Kind, u64>| {
         counts.get(&Kind::Pod).copied().unwrap_or(0)
     };
-    let events: u64 = seen.metrics.events.values().sum();
+    let events: u64 = observation.metrics.events.values().sum();
     json!({
         "pods": now, "pods_ready": ready,
         "system_pods": system, "system_pods_ready": system_ready,
-        "pods_created": of(&seen.metrics.created), "pods_deleted": of(&seen.metrics.deleted),
-        "kubernetes_events": events, "revisions": seen.model.writes(),
-        "elections": seen.metrics.elections, "leaderless_ns": leaderless(seen, end).as_nanos(),
-        "facts": seen.facts.len(),
+        "pods_created": pod_count(&observation.metrics.created), "pods_deleted": pod_count(&observation.metrics.deleted),
+        "kubernetes_events": events, "revisions": observation.model.writes(),
+        "elections": observation.metrics.elections, "leaderless_ns": leaderless_time(observation, end).as_nanos(),
+        "facts": observation.facts.len(),
     })
 }
 
-fn requests(seen: &Observation) -> Value {
-    let (served, lost) = seen.metrics.all_requests();
-    let services: Vec<Value> = seen
+fn requests_json(observation: &Observation) -> Value {
+    let (served, lost) = observation.metrics.all_requests();
+    let services: Vec<Value> = observation
         .metrics
         .requests
         .iter()
@@ -229,7 +250,7 @@ fn requests(seen: &Observation) -> Value {
     json!({"served": served, "lost": lost, "services": services})
 }
 
-fn not_ready(seen: &Observation) -> Value {
-    let unready = seen.model.of::<Pod>().filter(|pod| !pod.is_well() && !pod.is_terminal());
+fn unready_pods_json(observation: &Observation) -> Value {
+    let unready = observation.model.of::<Pod>().filter(|pod| !pod.is_well() && !pod.is_terminal());
     unready.map(|pod| json!({"pod": pod.metadata.key().to_string(), "phase": format!("{:?}", pod.status.phase)})).collect()
 }

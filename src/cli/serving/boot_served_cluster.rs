@@ -1,4 +1,4 @@
-//! A timeline for clients: of the named files or of an empty cluster, and without an end.
+//! Creates the open-ended timeline that clients connect to, from the given files or an empty cluster.
 
 use std::sync::Arc;
 
@@ -11,61 +11,61 @@ use crate::scenario::Plan;
 use crate::texts::cli::Talk;
 use crate::texts::{Key as _, Lang};
 
-use crate::cli::exit_codes::Exit;
-use crate::cli::input_sources::Shelf;
-use crate::cli::output::console::Screen;
-use crate::cli::prepared_run::Prepared;
-use crate::cli::run_setup::{load_given, load_named};
+use crate::cli::exit_codes::CliExit;
+use crate::cli::input_sources::InputSources;
+use crate::cli::output::console::CliScreen;
+use crate::cli::prepared_run::PreparedPlan;
+use crate::cli::run_setup::{load_inputs, load_resolved};
 use crate::cli::shared_options;
 
-/// The name and the text of the scenario that stands in for no files.
-const EMPTY: (&str, &str) =
+/// The name and text of the scenario that is used when no files are given.
+const EMPTY_SCENARIO: (&str, &str) =
     ("serve.ron", "(\n    title: \"prova serve\",\n    until: \"6s\",\n    cluster: (),\n)\n");
 /// Serving starts a second after the plan's manifests are applied.
 const START: SimTime = SimTime::from_secs(6);
 /// A cluster that is not ready by then is served as it is.
-const START_LATEST: SimTime = SimTime::from_secs(60);
-/// A hundred years, which leaves the clock room for every timer.
+const BOOT_DEADLINE: SimTime = SimTime::from_secs(60);
+/// A hundred years: effectively forever, while no timer can overflow the clock.
 const END: SimTime = SimTime::from_secs(100 * 365 * 24 * 3600);
 
-/// The options that change the scenario. There is no end to set.
+/// The options that override the scenario, except `--until`.
 pub(in crate::cli) fn scenario_args(lang: Lang) -> impl Iterator<Item = Arg> {
     let overrides =
         shared_options::override_args(lang).into_iter().filter(|arg| arg.get_id() != "until");
     overrides.chain([shared_options::kustomize_arg(lang)])
 }
 
-/// Loads what the command line names, and gives its timeline at the beginning.
+/// Loads the files on the command line and returns a timeline at time zero.
 ///
 /// Errors: the exit code, after the reason was shown.
 pub(in crate::cli) fn open(
     matches: &ArgMatches,
-    screen: &mut Screen,
-) -> Result<(Prepared, Timeline), Exit> {
+    screen: &mut CliScreen,
+) -> Result<(PreparedPlan, Timeline), CliExit> {
     let (files, overrides) = (shared_options::files(matches), shared_options::overrides(matches));
     let prepared = if files.is_empty() {
-        let (name, text) = (EMPTY.0.to_owned(), EMPTY.1.to_owned());
-        let shelf = Shelf::sealed(OrderedMap::from([(name.clone(), text)]));
-        load_named(vec![name], &overrides, shelf, false, screen)?
+        let (name, text) = (EMPTY_SCENARIO.0.to_owned(), EMPTY_SCENARIO.1.to_owned());
+        let sources = InputSources::sealed(OrderedMap::from([(name.clone(), text)]));
+        load_resolved(vec![name], &overrides, sources, false, screen)?
     } else {
-        load_given(&files, &overrides, false, screen)?
+        load_inputs(&files, &overrides, false, screen)?
     };
     let mut plan = Plan::clone(&prepared.plan);
     plan.until = plan.until.max(END);
-    // Nobody judges this run, and an observer would keep every revision for as long as it serves.
+    // This run has no verdict, and an observer would keep every revision for as long as the server runs.
     match Timeline::new(Arc::new(plan), Options { seed: None, observe: false }) {
         Ok(timeline) => Ok((prepared, timeline)),
-        Err(why) => {
-            let reason = Talk::CannotBuild.fill(screen.lang, &[("reason", why.to_string())]);
-            Err(fail(screen, &reason, Exit::Invalid))
+        Err(error) => {
+            let reason = Talk::CannotBuild.fill(screen.lang, &[("reason", error.to_string())]);
+            Err(fail(screen, &reason, CliExit::Invalid))
         }
     }
 }
 
-/// Plays until clients find a working cluster, but not into the scenario's later steps.
+/// Runs until the cluster is usable, but stops before the scenario's later steps.
 pub(in crate::cli) fn boot(timeline: &mut Timeline) {
     let steps = timeline.run().plan().steps.iter().map(|step| step.at);
-    let latest = steps.filter(|at| *at > START).fold(START_LATEST, SimTime::min);
+    let latest = steps.filter(|at| *at > START).fold(BOOT_DEADLINE, SimTime::min);
     let mut at = START;
     while at < latest {
         timeline.seek(at);
@@ -79,15 +79,16 @@ pub(in crate::cli) fn boot(timeline: &mut Timeline) {
 fn is_ready(run: &Run) -> bool {
     let (plan, cluster) = (run.plan(), run.sim().world());
     let accounts = cluster.stored(Kind::ServiceAccount);
-    let mut names =
-        accounts.iter().map(|it| (it.meta().namespace.as_str(), it.meta().name.as_str()));
+    let mut names = accounts
+        .iter()
+        .map(|account| (account.meta().namespace.as_str(), account.meta().name.as_str()));
     plan.cluster.control_planes == 0
         || cluster.stored(Kind::Node).len() >= plan.cluster.nodes.len()
             && names.any(|name| name == ("default", "default"))
 }
 
-/// Reports an error and gives its exit code.
-pub(in crate::cli) fn fail(screen: &mut Screen, text: &str, exit: Exit) -> Exit {
-    screen.complain(&format!("{}: {text}", Talk::Error.text(screen.lang)));
+/// Reports an error and returns `exit`.
+pub(in crate::cli) fn fail(screen: &mut CliScreen, text: &str, exit: CliExit) -> CliExit {
+    screen.error(&format!("{}: {text}", Talk::Error.text(screen.lang)));
     exit
 }

@@ -1,4 +1,4 @@
-//! The kubeconfig file of a server: where it may be written, and how another window finds it.
+//! Decides where a server's kubeconfig may be written, and how other processes find it.
 
 use std::path::{Path, PathBuf};
 use std::time::Duration;
@@ -12,67 +12,70 @@ use crate::scenario::yaml;
 use crate::texts::serve::Serve;
 use crate::texts::{Key as _, Lang};
 
-use super::clock_endpoints::CLOCK;
-use crate::cli::environment::variable;
-use crate::cli::output::file_error::trouble;
+use super::clock_endpoints::CLOCK_PATH;
+use crate::cli::environment::env_var;
+use crate::cli::output::file_error::write_error;
 use crate::cli::output::{atomic_write, owner_only_file};
 use crate::cli::read_text_file;
 
-/// The kubeconfig when none is named.
-pub(in crate::cli) const DEFAULT: &str = ".prova/kubeconfig";
+pub(in crate::cli) const DEFAULT_PATH: &str = ".prova/kubeconfig";
 
 /// The absolute path at which the kubeconfig `name` may be written.
 ///
-/// Errors: a sentence, for kubectl's default file, a foreign file and that of a running server.
+/// Errors: the path is kubectl's default config, a file that Prova did not write, or in use by a running
+/// server.
 pub(in crate::cli) fn destination(name: &str, lang: Lang) -> Result<PathBuf, String> {
-    let refuse = |why: Serve| Err(why.fill(lang, &[("file", name)]));
-    let given = std::path::absolute(name).map_err(|why| trouble(name)(why).text(lang))?;
-    let path = atomic_write::resolved(&given);
+    let refuse = |message: Serve| Err(message.fill(lang, &[("file", name)]));
+    let absolute =
+        std::path::absolute(name).map_err(|error| write_error(name)(error).text(lang))?;
+    let path = atomic_write::resolve_symlinks(&absolute);
     let default =
-        std::env::home_dir().map(|home| atomic_write::resolved(&home.join(".kube/config")));
-    let is_default = [&given, &path].iter().any(|path| path.ends_with(".kube/config"));
+        std::env::home_dir().map(|home| atomic_write::resolve_symlinks(&home.join(".kube/config")));
+    let is_default = [&absolute, &path].iter().any(|path| path.ends_with(".kube/config"));
     if is_default || default.as_ref() == Some(&path) {
         return refuse(Serve::DefaultKubeconfig);
     }
-    let is_empty = std::fs::metadata(&path).is_ok_and(|it| it.is_file() && it.len() == 0);
+    let is_empty = std::fs::metadata(&path).is_ok_and(|meta| meta.is_file() && meta.len() == 0);
     if atomic_write::is_taken(&path) && !is_empty {
         match read(&path) {
             None => return refuse(Serve::ForeignKubeconfig),
-            Some(former) if is_served(&former) => return refuse(Serve::KubeconfigInUse),
+            Some(existing) if is_server_running(&existing) => {
+                return refuse(Serve::KubeconfigInUse);
+            }
             Some(_) => {}
         }
     }
-    // Resolved paths of Windows have a prefix that shells do not know.
-    Ok(if given.is_symlink() { path } else { given })
+    // Resolved Windows paths have a prefix that shells do not understand.
+    Ok(if absolute.is_symlink() { path } else { absolute })
 }
 
 /// Whether the server of a kubeconfig still runs: only it can finish the TLS handshake.
-fn is_served(kubeconfig: &Kubeconfig) -> bool {
+fn is_server_running(kubeconfig: &Kubeconfig) -> bool {
     Client::of_clock(kubeconfig).is_ok_and(|mut client| {
         client.timeout = Some(Duration::from_secs(5));
-        client.send(&Request::new("GET", CLOCK)).is_ok()
+        client.send(&Request::new("GET", CLOCK_PATH)).is_ok()
     })
 }
 
 /// Writes a kubeconfig to its [`destination`].
 ///
-/// Errors: a sentence with the system's reason.
+/// Errors: a message with the I/O error.
 pub(in crate::cli) fn write(
     path: &Path,
     kubeconfig: &Kubeconfig,
     lang: Lang,
 ) -> Result<(), String> {
     let written = owner_only_file::replace(path, kubeconfig.to_yaml().as_bytes());
-    written.map_err(|why| trouble(&path.to_string_lossy())(why).text(lang))
+    written.map_err(|error| write_error(&path.to_string_lossy())(error).text(lang))
 }
 
-/// The kubeconfig that is named; else the first of ours in `KUBECONFIG`; else the default one.
-pub(in crate::cli) fn find(named: Option<&str>) -> Option<Kubeconfig> {
-    if let Some(name) = named {
+/// Reads the given kubeconfig, or else the first Prova one in `KUBECONFIG`, or else the default.
+pub(in crate::cli) fn find(explicit: Option<&str>) -> Option<Kubeconfig> {
+    if let Some(name) = explicit {
         return read(Path::new(name));
     }
     let listed = std::env::var_os("KUBECONFIG").unwrap_or_default();
-    std::env::split_paths(&listed).chain([PathBuf::from(DEFAULT)]).find_map(|path| read(&path))
+    std::env::split_paths(&listed).chain([PathBuf::from(DEFAULT_PATH)]).find_map(|path| read(&path))
 }
 
 /// A kubeconfig that a server wrote, even if kubectl has rewritten it since.
@@ -87,18 +90,18 @@ fn read(path: &Path) -> Option<Kubeconfig> {
 }
 
 /// The lines that set `KUBECONFIG`, one for each shell that the user may be in.
-pub(in crate::cli) fn lines_to_paste(path: &Path) -> Vec<String> {
+pub(in crate::cli) fn export_commands(path: &Path) -> Vec<String> {
     let [sh, powershell, cmd] = assignments(&path.to_string_lossy());
-    if cfg!(windows) && variable("SHELL").is_none() {
+    if cfg!(windows) && env_var("SHELL").is_none() {
         vec![powershell, cmd]
-    } else if !cfg!(windows) && variable("PSModulePath").is_some() {
+    } else if !cfg!(windows) && env_var("PSModulePath").is_some() {
         vec![sh, powershell]
     } else {
         vec![sh]
     }
 }
 
-/// For sh, PowerShell and cmd.
+/// The commands that set `KUBECONFIG` in sh, PowerShell and cmd.
 fn assignments(path: &str) -> [String; 3] {
     [
         format!("export KUBECONFIG='{}'", path.replace('\'', r"'\''")),

@@ -9,25 +9,25 @@ use crate::texts::Key as _;
 use crate::texts::escaping::printable;
 use crate::texts::serve::Serve;
 
-use crate::cli::exit_codes::Exit;
+use crate::cli::exit_codes::CliExit;
 use crate::cli::kubectl_files;
-use crate::cli::kubectl_files::{Files, edited, file};
-use crate::cli::output::console::Screen;
+use crate::cli::kubectl_files::{KubectlFileResult, edit_text, read_file};
+use crate::cli::output::console::CliScreen;
 use crate::cli::read_text_file;
 use crate::cli::serving::boot_served_cluster::fail;
-use crate::cli::serving::real_time_pacing::later;
+use crate::cli::serving::real_time_pacing::time_after;
 
-/// The virtual time between two looks at a waiting command.
-const STRIDE: Span = Span::millis(50);
+/// The simulated time between two polls of a waiting command.
+const POLL_INTERVAL: Span = Span::millis(50);
 
-/// Runs a command until it ends or has waited for `limit`; `read` gives what `-f` names.
-pub(in crate::cli) fn drive(
+/// Runs a command until it exits or has waited for `limit`. `read` loads the files for `-f`.
+pub(in crate::cli) fn run_session(
     session: &mut KubectlSession,
     timeline: &mut Timeline,
-    (limit, read): (Span, &dyn Fn(&str) -> Files),
-    screen: &mut Screen,
-) -> Exit {
-    let deadline = later(timeline, limit);
+    (limit, read): (Span, &dyn Fn(&str) -> KubectlFileResult),
+    screen: &mut CliScreen,
+) -> CliExit {
+    let deadline = time_after(timeline, limit);
     loop {
         let progress = session.poll(timeline);
         let (stdout, stderr) = session.take_output();
@@ -37,25 +37,30 @@ pub(in crate::cli) fn drive(
             let _ = io::stderr().write_all(printable(&stderr).as_bytes());
         }
         match progress {
-            KubectlProgress::Exited(0) => return Exit::Fine,
-            KubectlProgress::Exited(code) => return Exit::Kubectl(u8::try_from(code).unwrap_or(1)),
+            KubectlProgress::Exited(0) => return CliExit::Success,
+            KubectlProgress::Exited(code) => {
+                return CliExit::Kubectl(u8::try_from(code).unwrap_or(1));
+            }
             KubectlProgress::NeedsManifests(name) => session.provide(read(&name)),
-            KubectlProgress::NeedsFile(name) => session.provide(file(&name)),
-            KubectlProgress::NeedsEdit(text) => session.provide(edited(&text)),
+            KubectlProgress::NeedsFile(name) => session.provide(read_file(&name)),
+            KubectlProgress::NeedsEdit(text) => session.provide(edit_text(&text)),
             KubectlProgress::Waits if timeline.run().now() >= deadline => {
                 let text = Serve::StillWaits.fill(screen.lang, &[("limit", limit.to_string())]);
-                return fail(screen, &text, Exit::Failed);
+                return fail(screen, &text, CliExit::Failed);
             }
-            KubectlProgress::Waits => timeline.seek(later(timeline, STRIDE).min(deadline)),
+            KubectlProgress::Waits => {
+                timeline.seek(time_after(timeline, POLL_INTERVAL).min(deadline))
+            }
         }
     }
 }
 
-/// What `-f` names: standard input, a file, or the manifests in a folder.
-pub(in crate::cli) fn manifests(name: &str) -> Files {
+/// Reads the target of `-f`: standard input, a file, or the manifests in a directory.
+pub(in crate::cli) fn read_manifests(name: &str) -> KubectlFileResult {
     if name != "-" {
-        return kubectl_files::manifests(name);
+        return kubectl_files::read_manifest_files(name);
     }
-    let read = read_text_file::stdin().map_err(|why| kubectl_files::unreadable(name, &why))?;
-    Ok(vec![("STDIN".to_owned(), read.text.into_bytes())])
+    let input =
+        read_text_file::stdin().map_err(|error| kubectl_files::read_error_message(name, &error))?;
+    Ok(vec![("STDIN".to_owned(), input.text.into_bytes())])
 }

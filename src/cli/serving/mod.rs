@@ -1,9 +1,9 @@
 //! Serves a timeline to Kubernetes clients, for any front end that owns one.
 //!
-//! The front end calls [`Serving::wait`], moves the clock (by [`Clock::play`] or in its own way) and
-//! calls [`Serving::pump`], over and over.
+//! The front end calls [`TimelineServer::wait`], moves the clock (by [`PacingClock::tick`] or in its own way) and
+//! calls [`TimelineServer::poll`], over and over.
 //!
-//! | file | what lives there |
+//! | file | contents |
 //! |---|---|
 //! | `mod` | requests between the HTTP server and the timeline; timeouts; the time offset |
 //! | `real_time_pacing` | pacing virtual time against the wall clock |
@@ -32,57 +32,57 @@ use crate::api::meta::EPOCH_UNIX_SECS;
 use crate::kernel::SimTime;
 use crate::lab::{Clients, Output, Timeline};
 
-use real_time_pacing::Clock;
-use save_as_scenario::Session;
+use real_time_pacing::PacingClock;
+use save_as_scenario::ServedSession;
 
 /// Source: kubernetes/apiserver:pkg/server/config.go `RequestTimeout`.
 const REQUEST_TIMEOUT: Duration = Duration::from_secs(60);
-/// For so long an unanswered request is expected to be answered at any moment.
-const EAGER: Duration = Duration::from_secs(1);
-/// The time offset stays while it is wrong by at most so many seconds.
-const DRIFT_SECS: u64 = 5;
-/// Events of one pump, so that a flood of requests does not stop the clock.
-const EVENTS_MAX: usize = 64;
+/// A pending request is polled at a high rate for this long, since its response is expected soon.
+const FAST_POLL_WINDOW: Duration = Duration::from_secs(1);
+/// The time offset is adjusted only when it has drifted by more than this.
+const MAX_DRIFT_SECS: u64 = 5;
+/// Limits the events per poll, so that a flood of requests does not stall the clock.
+const MAX_EVENTS_PER_POLL: usize = 64;
 
-/// A server with its clients.
+/// Serves a timeline to HTTP clients.
 #[derive(Debug)]
-pub(super) struct Serving {
+pub(super) struct TimelineServer {
     /// Whether and how fast virtual time passes; clients change it too.
-    pub(super) clock: Clock,
-    session: Session,
+    pub(super) clock: PacingClock,
+    session: ServedSession,
     server: Server,
     clients: Clients,
     administrator: String,
     /// The event that ended the last wait.
     woken_by: Option<Event>,
-    open: BTreeMap<u64, Open>,
-    /// The request that waits for the clock to go forward, and where to.
+    open: BTreeMap<u64, OpenRequest>,
+    /// The request that waits for a forward jump, and the target time.
     jump: Option<(u64, SimTime)>,
     time_offset: i64,
 }
 
 /// An unanswered request or an open stream.
 #[derive(Debug)]
-struct Open {
+struct OpenRequest {
     since: Instant,
     is_stream: bool,
     /// The parameter `timeoutSeconds`.
     stream_timeout: Option<Duration>,
 }
 
-impl Serving {
+impl TimelineServer {
     /// Listens on a port of 127.0.0.1.
     ///
-    /// Errors: the system's reason.
+    /// Errors: any I/O error.
     pub(super) fn start(
         port: u16,
         timeline: &Timeline,
-        clock: Clock,
-        session: Session,
-    ) -> std::io::Result<(Serving, Kubeconfig)> {
+        clock: PacingClock,
+        session: ServedSession,
+    ) -> std::io::Result<(TimelineServer, Kubeconfig)> {
         let users = prova_rest::contexts(timeline.run().plan());
         let (server, kubeconfig) = Server::secure(port, &users)?;
-        let mut serving = Serving {
+        let mut started = TimelineServer {
             clock,
             session,
             server,
@@ -93,71 +93,73 @@ impl Serving {
             jump: None,
             time_offset: 0,
         };
-        serving.anchor(timeline);
-        serving.follow_api_server(timeline);
-        Ok((serving, kubeconfig))
+        started.update_time_offset(timeline);
+        started.sync_listening_state(timeline);
+        Ok((started, kubeconfig))
     }
 
-    /// Sleeps until a client wants something or the clock must move on.
+    /// Blocks until a request arrives or the clock must advance.
     pub(super) fn wait(&mut self) {
-        let is_due = |open: &Open| !open.is_stream && open.since.elapsed() < EAGER;
-        let patience = if self.jump.is_some() {
+        let is_due =
+            |open: &OpenRequest| !open.is_stream && open.since.elapsed() < FAST_POLL_WINDOW;
+        let timeout = if self.jump.is_some() {
             Duration::ZERO
         } else if self.open.values().any(is_due) {
-            self.clock.patience().min(Duration::from_millis(1))
+            self.clock.sleep_duration().min(Duration::from_millis(1))
         } else {
-            self.clock.patience()
+            self.clock.sleep_duration()
         };
         if self.woken_by.is_none() {
-            self.woken_by = self.server.receive(patience);
+            self.woken_by = self.server.receive(timeout);
         }
     }
 
-    /// Takes new requests and answers what can be answered. It does not wait.
-    pub(super) fn pump(&mut self, timeline: &mut Timeline) {
+    /// Accepts new requests and sends the responses that are ready, without blocking.
+    pub(super) fn poll(&mut self, timeline: &mut Timeline) {
         if !self.clock.is_paused {
-            self.anchor(timeline);
+            self.update_time_offset(timeline);
         }
-        for _ in 0..EVENTS_MAX {
+        for _ in 0..MAX_EVENTS_PER_POLL {
             match self.woken_by.take().or_else(|| self.server.receive(Duration::ZERO)) {
                 Some(Event::Request(id, request)) => self.accept(id, *request, timeline),
-                Some(Event::Closed(id)) => self.forget(id),
+                Some(Event::Closed(id)) => self.cancel(id),
                 None => break,
             }
         }
-        self.go_forward(timeline);
-        self.answer(timeline);
-        self.follow_api_server(timeline);
-        self.time_out();
+        self.continue_jump(timeline);
+        self.send_responses(timeline);
+        self.sync_listening_state(timeline);
+        self.expire_requests();
     }
 
     /// Must be called after the cursor has gone back or to another branch.
-    pub(super) fn rewound(&mut self, timeline: &Timeline) {
+    pub(super) fn on_rewind(&mut self, timeline: &Timeline) {
         self.clients.rewound();
-        self.anchor(timeline);
+        self.update_time_offset(timeline);
     }
 
     /// Closes the port and every connection.
-    pub(super) fn into_session(self) -> Session {
+    pub(super) fn into_session(self) -> ServedSession {
         self.session
     }
 
     fn accept(&mut self, id: u64, request: Request, timeline: &mut Timeline) {
         if request.target.starts_with(CONTROL_PREFIX) {
-            return self.control(id, &request, timeline);
+            return self.handle_control_request(id, &request, timeline);
         }
         let stream_timeout = stream_timeout(&request.target);
-        self.open.insert(id, Open { since: Instant::now(), is_stream: false, stream_timeout });
+        self.open
+            .insert(id, OpenRequest { since: Instant::now(), is_stream: false, stream_timeout });
         self.clients.accept(id, request);
     }
 
-    fn forget(&mut self, id: u64) {
+    fn cancel(&mut self, id: u64) {
         self.open.remove(&id);
         self.clients.cancel(id);
         self.jump.take_if(|(waiting, _)| *waiting == id);
     }
 
-    fn answer(&mut self, timeline: &mut Timeline) {
+    fn send_responses(&mut self, timeline: &mut Timeline) {
         let is_paused = self.clock.is_paused && self.jump.is_none();
         for (id, output) in self.clients.poll(timeline, is_paused) {
             if !matches!(output, Output::Head(_) | Output::Data(_)) {
@@ -179,14 +181,14 @@ impl Serving {
         }
     }
 
-    fn time_out(&mut self) {
-        let is_over = |open: &Open| {
+    fn expire_requests(&mut self) {
+        let is_expired = |open: &OpenRequest| {
             let limit = if open.is_stream { open.stream_timeout } else { Some(REQUEST_TIMEOUT) };
             limit.is_some_and(|limit| open.since.elapsed() >= limit)
         };
-        let over = self.open.iter().filter(|(_, open)| is_over(open));
-        for (id, is_stream) in over.map(|(id, open)| (*id, open.is_stream)).collect::<Vec<_>>() {
-            self.forget(id);
+        let expired = self.open.iter().filter(|(_, open)| is_expired(open));
+        for (id, is_stream) in expired.map(|(id, open)| (*id, open.is_stream)).collect::<Vec<_>>() {
+            self.cancel(id);
             if is_stream {
                 self.server.end_stream(id);
             } else {
@@ -196,19 +198,19 @@ impl Serving {
         }
     }
 
-    /// Closes the port while no API server is alive, so that clients get the system's own refusal.
-    fn follow_api_server(&mut self, timeline: &Timeline) {
+    /// Closes the port while no API server is running, so that clients get a real "connection refused".
+    fn sync_listening_state(&mut self, timeline: &Timeline) {
         self.server.set_listening(prova_rest::is_listening(timeline.run().rest_env(0)));
     }
 
     /// Keeps served timestamps near the wall clock, from which clients compute ages.
     ///
-    /// Invariant: it is not called while the clock stands, so a paused moment always answers the same.
-    fn anchor(&mut self, timeline: &Timeline) {
+    /// Invariant: this is not called while the clock is paused, so responses at a paused time do not change.
+    fn update_time_offset(&mut self, timeline: &Timeline) {
         let wall = SystemTime::UNIX_EPOCH.elapsed().unwrap_or_default().as_secs();
         let simulated = EPOCH_UNIX_SECS + timeline.run().now().as_secs();
         let offset = wall.cast_signed() - simulated.cast_signed();
-        if offset.abs_diff(self.time_offset) > DRIFT_SECS {
+        if offset.abs_diff(self.time_offset) > MAX_DRIFT_SECS {
             self.time_offset = offset;
             self.clients.set_time_offset(offset);
         }
@@ -218,6 +220,7 @@ impl Serving {
 /// The parameter `timeoutSeconds` of a target; zero means none.
 fn stream_timeout(target: &str) -> Option<Duration> {
     let mut parameters = target.split_once('?')?.1.split('&');
-    let seconds = parameters.find_map(|it| it.strip_prefix("timeoutSeconds="))?.parse().ok()?;
+    let seconds =
+        parameters.find_map(|param| param.strip_prefix("timeoutSeconds="))?.parse().ok()?;
     (seconds > 0).then(|| Duration::from_secs(seconds))
 }

@@ -7,34 +7,34 @@ use std::time::{Duration, Instant};
 use crate::kernel::{SimTime, Span};
 use crate::lab::{Goal, Timeline};
 
-/// The simulation plays for at most so long before requests are looked at again.
-const SLICE: Duration = Duration::from_millis(2);
-/// Steps between two looks at the wall clock.
-const STEPS: u64 = 64;
-/// Wall time beyond this is not made up for, as after a suspend or when the machine is too slow.
-const ARREARS_MAX: Duration = Duration::from_millis(250);
-/// The sleep between two moves of a playing clock.
+/// The longest time that the simulation runs before requests are polled again.
+const TIME_SLICE: Duration = Duration::from_millis(2);
+/// The number of simulation steps between checks of the wall clock.
+const STEPS_PER_CHECK: u64 = 64;
+/// The maximum lag to catch up on, such as after a suspend or on a slow machine.
+const MAX_CATCH_UP: Duration = Duration::from_millis(250);
+/// The sleep between two ticks of a running clock.
 const TICK: Duration = Duration::from_millis(20);
-/// The sleep of a paused clock, between looks at signals and timeouts.
-const REST: Duration = Duration::from_millis(200);
+/// The sleep between checks for signals and timeouts while paused.
+const PAUSED_SLEEP: Duration = Duration::from_millis(200);
 
 /// How fast virtual time passes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(in crate::cli) enum Speed {
-    /// So many times as fast as real time; at least 1.
+    /// A multiple of real time, at least 1.
     Times(u32),
-    /// As fast as the machine plays.
+    /// As fast as possible.
     Max,
 }
 
 impl FromStr for Speed {
     type Err = String;
 
-    fn from_str(word: &str) -> Result<Speed, String> {
-        match word.parse() {
+    fn from_str(text: &str) -> Result<Speed, String> {
+        match text.parse() {
             Ok(factor @ 1..) => Ok(Speed::Times(factor)),
-            Ok(0) | Err(_) if word == "max" => Ok(Speed::Max),
-            Ok(0) | Err(_) => Err(word.to_owned()),
+            Ok(0) | Err(_) if text == "max" => Ok(Speed::Max),
+            Ok(0) | Err(_) => Err(text.to_owned()),
         }
     }
 }
@@ -50,64 +50,62 @@ impl fmt::Display for Speed {
 
 /// The pace of a served timeline.
 #[derive(Debug)]
-pub(in crate::cli) struct Clock {
-    /// Whether virtual time stands.
+pub(in crate::cli) struct PacingClock {
     pub(in crate::cli) is_paused: bool,
-    /// How fast it passes otherwise.
     pub(in crate::cli) speed: Speed,
-    played: Instant,
-    /// Virtual time that is due and was not played yet.
-    owed: Span,
+    last_tick: Instant,
+    /// The virtual time that is due but has not been simulated yet.
+    backlog: Span,
 }
 
-impl Clock {
-    pub(in crate::cli) fn new(speed: Speed, is_paused: bool) -> Clock {
-        Clock { is_paused, speed, played: Instant::now(), owed: Span::ZERO }
+impl PacingClock {
+    pub(in crate::cli) fn new(speed: Speed, is_paused: bool) -> PacingClock {
+        PacingClock { is_paused, speed, last_tick: Instant::now(), backlog: Span::ZERO }
     }
 
-    /// How long nothing needs to be played.
-    pub(super) fn patience(&self) -> Duration {
+    /// How long the caller may sleep before the next tick.
+    pub(super) fn sleep_duration(&self) -> Duration {
         if self.is_paused {
-            REST
-        } else if self.owed.is_zero() {
+            PAUSED_SLEEP
+        } else if self.backlog.is_zero() {
             TICK
         } else {
             Duration::ZERO
         }
     }
 
-    /// Plays what has become due since the last call, for one slice of wall time at most.
-    pub(in crate::cli) fn play(&mut self, timeline: &mut Timeline) {
-        let passed = std::mem::replace(&mut self.played, Instant::now()).elapsed();
+    /// Simulates the time that is due since the last call, for at most one time slice.
+    pub(in crate::cli) fn tick(&mut self, timeline: &mut Timeline) {
+        let elapsed = std::mem::replace(&mut self.last_tick, Instant::now()).elapsed();
         let span = |wall: Duration, factor: u32| {
-            let nanos = u64::try_from(wall.min(ARREARS_MAX).as_nanos()).unwrap_or(0);
+            let nanos = u64::try_from(wall.min(MAX_CATCH_UP).as_nanos()).unwrap_or(0);
             Span::nanos(nanos).saturating_mul(factor.into())
         };
         let due = match self.speed {
             _ if self.is_paused => Span::ZERO,
             Speed::Times(factor) => {
-                (self.owed + span(passed, factor)).min(span(ARREARS_MAX, factor))
+                (self.backlog + span(elapsed, factor)).min(span(MAX_CATCH_UP, factor))
             }
             Speed::Max => Span::MAX,
         };
-        let goal = later(timeline, due);
-        let is_there = self.is_paused || advance(timeline, goal);
-        self.owed = if is_there { Span::ZERO } else { goal.since(timeline.run().now()) };
+        let goal = time_after(timeline, due);
+        let is_reached = self.is_paused || advance(timeline, goal);
+        self.backlog = if is_reached { Span::ZERO } else { goal.since(timeline.run().now()) };
     }
 }
 
-/// The moment `span` after the cursor, or the end.
-pub(in crate::cli) fn later(timeline: &Timeline, span: Span) -> SimTime {
+/// The time `span` after the cursor, capped at the end of the timeline.
+pub(in crate::cli) fn time_after(timeline: &Timeline, span: Span) -> SimTime {
     let now = timeline.run().now();
     now + span.min(timeline.end().since(now))
 }
 
-/// Plays toward `goal` for one slice of wall time; true when it is reached or passed.
+/// Runs toward `goal` for one time slice. Returns whether it was reached or passed.
 pub(super) fn advance(timeline: &mut Timeline, goal: SimTime) -> bool {
-    let began = Instant::now();
+    let started = Instant::now();
     // A write may have moved the clock beyond the goal, and seeking would then go back.
-    while timeline.run().now() <= goal && !timeline.go_on(Goal::Time(goal), STEPS) {
-        if began.elapsed() >= SLICE {
+    while timeline.run().now() <= goal && !timeline.go_on(Goal::Time(goal), STEPS_PER_CHECK) {
+        if started.elapsed() >= TIME_SLICE {
             return false;
         }
     }

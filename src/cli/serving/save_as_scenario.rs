@@ -1,4 +1,4 @@
-//! Saves a served timeline, and the branches that it has left, as scenarios.
+//! Saves a served timeline and its abandoned branches as scenarios.
 
 use std::io::ErrorKind;
 use std::path::{Component, Path};
@@ -17,95 +17,94 @@ use crate::texts::cli::Talk;
 use crate::texts::serve::Serve;
 use crate::texts::{Key as _, Lang};
 
-use crate::cli::input_sources::{Shelf, wrong_ending};
-use crate::cli::output::file_error::trouble;
+use crate::cli::input_sources::{InputSources, check_extension};
+use crate::cli::output::file_error::write_error;
 use crate::cli::output::{atomic_write, owner_only_file};
-use crate::cli::prepared_run::Prepared;
+use crate::cli::prepared_run::PreparedPlan;
 
-/// What a saved session needs besides the timeline.
+/// The state, besides the timeline, that is needed to save a session.
 #[derive(Debug)]
-pub(in crate::cli) struct Session {
-    /// The scenario without the session's steps; none where no text plays the same.
+pub(in crate::cli) struct ServedSession {
+    /// The scenario without the session's steps, or `None` if it cannot be expressed as text.
     scenario: Option<Written>,
     /// The scenario's own end. A session ends no earlier, so that all of the scenario stays valid.
     until: SimTime,
-    /// The furthest state of each branch that was left.
+    /// The latest state of each abandoned branch.
     branches: Vec<Run>,
 }
 
-/// A file that was written.
 #[derive(Debug, Deserialize, Serialize)]
-pub(in crate::cli) struct Saved {
+#[serde(rename = "Saved")]
+pub(in crate::cli) struct SavedScenarioFile {
     file: String,
-    /// What `prova run` gives for it.
+    /// The digest that `prova run` produces for the file.
     digest: String,
-    /// False when the file needs a correction before it plays.
+    /// False if the file must be corrected before it can run.
     valid: bool,
 }
 
-impl Saved {
+impl SavedScenarioFile {
     pub(super) fn to_json(&self) -> Value {
         json!(self)
     }
 
-    /// The line that reports it.
+    /// The message that reports the saved file.
     pub(in crate::cli) fn text(&self, lang: Lang) -> String {
         let key = if self.valid { Serve::Saved } else { Serve::SavedInvalid };
         key.fill(lang, &[("file", &self.file), ("digest", &self.digest)])
     }
 }
 
-impl Session {
-    pub(in crate::cli) fn new(prepared: &Prepared) -> Session {
+impl ServedSession {
+    pub(in crate::cli) fn new(prepared: &PreparedPlan) -> ServedSession {
         let names: Vec<&str> = prepared.names.iter().map(String::as_str).collect();
-        let scenario = written(&names, &prepared.overrides, &prepared.plan, &prepared.shelf);
-        Session { scenario, until: prepared.plan.until, branches: Vec::new() }
+        let scenario = written(&names, &prepared.overrides, &prepared.plan, &prepared.sources);
+        ServedSession { scenario, until: prepared.plan.until, branches: Vec::new() }
     }
 
-    /// The name from which the scenario sees its manifests.
+    /// The scenario's path, against which its manifests are resolved.
     pub(super) fn name(&self) -> &str {
         self.scenario.as_ref().map_or("", |scenario| &scenario.name)
     }
 
-    /// Keeps a future that is about to be replaced, unless it is only the scenario's own.
+    /// Keeps a branch that is about to be replaced, unless it has no user actions.
     pub(super) fn keep_branch(&mut self, timeline: &Timeline) {
         if !timeline.actions().is_empty() {
             self.branches.push(timeline.known().clone());
         }
     }
 
-    /// How many branches are kept.
-    pub(super) fn branches(&self) -> usize {
+    pub(super) fn branch_count(&self) -> usize {
         self.branches.len()
     }
 
-    /// Whether anything was done that the scenario does not hold.
+    /// Whether the session has actions or branches beyond the scenario.
     pub(in crate::cli) fn is_changed(&self, timeline: &Timeline) -> bool {
         !timeline.actions().is_empty() || !self.branches.is_empty()
     }
 
     /// Checks that a session can be saved under this name.
     ///
-    /// Errors: a sentence.
+    /// Errors: a localized message.
     pub(in crate::cli) fn check(
         &self,
         timeline: &Timeline,
         file: &str,
         lang: Lang,
     ) -> Result<(), String> {
-        if let Some(why) = wrong_ending(file, lang) {
-            return Err(why);
+        if let Some(error) = check_extension(file, lang) {
+            return Err(error);
         }
         if let Some(file) = self.files(file).find(|file| atomic_write::is_taken(Path::new(file))) {
             return Err(Talk::FileThere.fill(lang, &[("file", file)]));
         }
-        self.text(timeline.known(), file, lang).map(drop)
+        self.scenario_text(timeline.known(), file, lang).map(drop)
     }
 
-    /// A name under `.prova` that is free.
-    pub(in crate::cli) fn free_name(&self) -> String {
+    /// An unused file name under `.prova`.
+    pub(in crate::cli) fn unused_name(&self) -> String {
         let is_free =
-            |name: &String| !self.files(name).any(|it| atomic_write::is_taken(Path::new(&it)));
+            |name: &String| !self.files(name).any(|file| atomic_write::is_taken(Path::new(&file)));
         let mut names = (1..=u32::MAX).map(|number| format!(".prova/serve-{number}.ron"));
         names.find(is_free).unwrap_or_default()
     }
@@ -113,33 +112,33 @@ impl Session {
     /// Writes the session to `file` and each branch beside it. Requests may hold Secrets, so only
     /// the owner can read the files.
     ///
-    /// Errors: a sentence.
+    /// Errors: a localized message.
     pub(in crate::cli) fn save(
         &self,
         timeline: &Timeline,
         file: &str,
         lang: Lang,
-    ) -> Result<Vec<Saved>, String> {
+    ) -> Result<Vec<SavedScenarioFile>, String> {
         self.check(timeline, file, lang)?;
         let runs = std::iter::once(timeline.known()).chain(&self.branches);
         let mut written = Vec::new();
         for (run, file) in runs.zip(self.files(file)) {
-            let text = self.text(run, &file, lang)?;
-            owner_only_file::create(Path::new(&file), text.as_bytes()).map_err(|why| {
-                if why.kind() == ErrorKind::AlreadyExists {
+            let text = self.scenario_text(run, &file, lang)?;
+            owner_only_file::create(Path::new(&file), text.as_bytes()).map_err(|error| {
+                if error.kind() == ErrorKind::AlreadyExists {
                     Talk::FileThere.fill(lang, &[("file", &file)])
                 } else {
-                    trouble(&file)(why).text(lang)
+                    write_error(&file)(error).text(lang)
                 }
             })?;
             written.push((run, file, text));
         }
-        // Playing to the end can take long, so every file is written first.
+        // Running to the end can be slow, so all files are written first.
         let saved = |(run, file, text): (&Run, String, String)| {
             let mut run = run.clone();
             run.play_until(self.end(&run));
-            let valid = loads(&as_typed(&file), &text, lang);
-            Saved { file, digest: run.sim().digest().to_string(), valid }
+            let valid = is_valid_scenario(&relative_to_cwd(&file), &text, lang);
+            SavedScenarioFile { file, digest: run.sim().digest().to_string(), valid }
         };
         Ok(written.into_iter().map(saved).collect())
     }
@@ -147,7 +146,8 @@ impl Session {
     /// The names of the session and of its branches.
     fn files(&self, file: &str) -> impl Iterator<Item = String> + use<> {
         let stem = Path::new(file).with_extension("").to_string_lossy().into_owned();
-        let branches = (1..=self.branches.len()).map(move |it| format!("{stem}-branch-{it}.ron"));
+        let branches =
+            (1..=self.branches.len()).map(move |number| format!("{stem}-branch-{number}.ron"));
         std::iter::once(file.to_owned()).chain(branches)
     }
 
@@ -156,13 +156,13 @@ impl Session {
     }
 
     /// A run as the text of the scenario `file`.
-    fn text(&self, run: &Run, file: &str, lang: Lang) -> Result<String, String> {
+    fn scenario_text(&self, run: &Run, file: &str, lang: Lang) -> Result<String, String> {
         let unsavable = || Serve::Unsavable.text(lang).to_owned();
         let Written { name, text } = self.scenario.as_ref().ok_or_else(unsavable)?;
         let until = format!("\"{}\"", self.end(run).since(SimTime::ZERO));
         let text = with_field(text, &["until"], &until);
         let text = text.and_then(|text| run.actions().written_into(&text)).ok_or_else(unsavable)?;
-        let file = as_typed(file);
+        let file = relative_to_cwd(file);
         // From outside the working folder, manifests can be named by absolute paths only.
         let absolute =
             std::path::absolute(name).ok().filter(|_| !atomic_write::stays_inside(&file));
@@ -171,8 +171,8 @@ impl Session {
     }
 }
 
-/// A path relative to the working folder if it lies inside, as `prova run` would be given it.
-fn as_typed(file: &str) -> String {
+/// Makes a path relative to the working directory if it is inside it, as a user would pass it to `prova run`.
+fn relative_to_cwd(file: &str) -> String {
     let folder = std::env::current_dir().unwrap_or_default();
     let path = Path::new(file).strip_prefix(folder).unwrap_or(Path::new(file));
     let parts = path.components().filter(|part| *part != Component::CurDir);
@@ -183,23 +183,22 @@ fn with_slashes(path: &Path) -> String {
     path.to_string_lossy().replace(std::path::MAIN_SEPARATOR, "/")
 }
 
-/// Whether a scenario of this name and text is valid.
-fn loads(file: &str, text: &str, lang: Lang) -> bool {
-    let shelf = Shelf::new(lang);
+fn is_valid_scenario(file: &str, text: &str, lang: Lang) -> bool {
+    let disk = InputSources::new(lang);
     let sources = |name: &str| -> Result<String, ReadError> {
-        if name == file { Ok(text.to_owned()) } else { shelf.read(name) }
+        if name == file { Ok(text.to_owned()) } else { disk.read(name) }
     };
     load(&[file], &Overrides::default(), &sources).value.is_some()
 }
 
 /// A session that finds the scenario's manifests and refuses to save. Each branch of the dashboard
 /// has a scenario text of its own, so only the dashboard can save the right one.
-pub(in crate::cli) fn session(name: &str, timeline: &Timeline) -> Session {
-    Session::new(&Prepared {
+pub(in crate::cli) fn unsavable_session(name: &str, timeline: &Timeline) -> ServedSession {
+    ServedSession::new(&PreparedPlan {
         plan: timeline.run().plan().clone(),
         names: vec![name.to_owned()],
         overrides: Overrides::default(),
-        shelf: Shelf::sealed(OrderedMap::from([(name.to_owned(), String::new())])),
+        sources: InputSources::sealed(OrderedMap::from([(name.to_owned(), String::new())])),
         remarks: Vec::new(),
     })
 }

@@ -6,13 +6,13 @@ use std::sync::atomic::AtomicBool;
 
 use signal_hook::consts::{SIGINT, SIGTERM};
 
-/// A flag that is set when the server shall end. A second Ctrl-C ends the program at once.
+/// Returns a flag that is set on a shutdown signal. A second Ctrl-C exits immediately.
 pub(in crate::cli) fn catch_signals() -> Arc<AtomicBool> {
     let flag = Arc::new(AtomicBool::new(false));
     // Without a handler the signal still ends the program, only without saving.
     let _ = signal_hook::flag::register_conditional_shutdown(SIGINT, 130, flag.clone());
     let mut signals = vec![SIGINT, SIGTERM];
-    // Closing the window saves the session. `nohup` redirects both streams and stays in force.
+    // Closing the terminal saves the session. `nohup` still works, because it redirects both streams.
     if std::io::stdout().is_terminal() || std::io::stderr().is_terminal() {
         #[cfg(unix)]
         signals.push(signal_hook::consts::SIGHUP);

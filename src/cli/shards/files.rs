@@ -14,19 +14,20 @@ use crate::kernel::Digest;
 use crate::texts::shards::Shards;
 use crate::texts::{Key as _, Lang};
 
-use super::{Job, SHARDS_MAX, Shard};
-use crate::cli::engine_fingerprint::Build;
+use super::{JobShard, MAX_SHARDS, ShardedJob};
+use crate::cli::engine_fingerprint::BuildIdentity;
 use crate::cli::output::atomic_write;
-use crate::cli::output::io_error_messages::reason;
+use crate::cli::output::io_error_messages::describe_io_error;
 use crate::cli::read_text_file;
 
 const JOB_FILE: &str = "prova-job.json";
 const JOB_SCHEMA: &str = "prova.job/1";
 const SHARD_SCHEMA: &str = "prova.shard/1";
 
-/// What tells one job from another.
+/// The fields that identify a job.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub(super) struct Identity {
+#[serde(rename = "Identity")]
+pub(super) struct JobIdentity {
     /// The version of Prova and the fingerprint of its engine.
     build: String,
     verb: String,
@@ -37,10 +38,10 @@ pub(super) struct Identity {
     input: String,
 }
 
-impl Identity {
-    fn of<D: Serialize>(job: &Job<D>, shards: u64) -> io::Result<Identity> {
-        Ok(Identity {
-            build: this_build(),
+impl JobIdentity {
+    fn new<D: Serialize>(job: &ShardedJob<D>, shards: u64) -> io::Result<JobIdentity> {
+        Ok(JobIdentity {
+            build: current_build(),
             verb: job.verb.to_owned(),
             command: job.command.clone(),
             seeds: job.seeds.clone(),
@@ -49,13 +50,13 @@ impl Identity {
         })
     }
 
-    /// How this job differs from the `wanted` one.
-    fn difference(&self, wanted: &Identity, lang: Lang) -> String {
-        if self.build != wanted.build {
-            Shards::OtherBuild.fill(lang, &[("found", &self.build), ("wanted", &wanted.build)])
-        } else if self.command != wanted.command {
+    /// Describes how this job differs from `expected`.
+    fn describe_difference(&self, expected: &JobIdentity, lang: Lang) -> String {
+        if self.build != expected.build {
+            Shards::OtherBuild.fill(lang, &[("found", &self.build), ("wanted", &expected.build)])
+        } else if self.command != expected.command {
             Shards::OtherOptions.fill(lang, &[("command", &self.command)])
-        } else if self.shards != wanted.shards {
+        } else if self.shards != expected.shards {
             Shards::OtherCount.fill(lang, &[("count", self.shards.to_string())])
         } else {
             Shards::OtherInput.text(lang).to_owned()
@@ -66,173 +67,182 @@ impl Identity {
 #[derive(Serialize, Deserialize)]
 struct JobFile<D> {
     schema: String,
-    job: Identity,
+    job: JobIdentity,
     description: D,
 }
 
 #[derive(Serialize, Deserialize)]
 struct ShardHeader {
     schema: String,
-    job: Identity,
+    job: JobIdentity,
     shard: u64,
     /// The checksum of the second line.
     results: String,
 }
 
 /// Why a shard's file cannot be used.
-pub(super) enum Defect {
+pub(super) enum ShardFileError {
     Missing,
     Unreadable(io::Error),
     Damaged,
-    Foreign(Box<Identity>),
+    OtherJob(Box<JobIdentity>),
 }
 
-impl Defect {
-    pub(super) fn text(&self, wanted: &Identity, lang: Lang) -> String {
+impl ShardFileError {
+    pub(super) fn text(&self, expected: &JobIdentity, lang: Lang) -> String {
         match self {
-            Defect::Missing => Shards::Missing.text(lang).to_owned(),
-            Defect::Unreadable(why) => reason(why, lang),
-            Defect::Damaged => Shards::Damaged.text(lang).to_owned(),
-            Defect::Foreign(job) => {
-                Shards::Foreign.fill(lang, &[("how", job.difference(wanted, lang))])
+            ShardFileError::Missing => Shards::Missing.text(lang).to_owned(),
+            ShardFileError::Unreadable(error) => describe_io_error(error, lang),
+            ShardFileError::Damaged => Shards::Damaged.text(lang).to_owned(),
+            ShardFileError::OtherJob(job) => {
+                Shards::Foreign.fill(lang, &[("how", job.describe_difference(expected, lang))])
             }
         }
     }
 }
 
-/// A folder, and the job that it belongs to.
-pub(super) struct Folder {
+/// A job's output directory.
+pub(super) struct ShardDirectory {
     path: PathBuf,
-    pub(super) identity: Identity,
+    pub(super) identity: JobIdentity,
 }
 
-impl Folder {
-    /// Makes the folder that of this job. Of several processes that start at once, the first decides.
+impl ShardDirectory {
+    /// Claims the directory for this job. If several processes start at once, the first wins.
     ///
-    /// Errors: a sentence; the folder cannot be written to, or belongs to another job.
+    /// Errors: the directory is not writable or belongs to another job.
     pub(super) fn claim<D: Serialize>(
         path: &Path,
-        job: &Job<D>,
+        job: &ShardedJob<D>,
         shards: u64,
         lang: Lang,
-    ) -> Result<Folder, String> {
+    ) -> Result<ShardDirectory, String> {
         let file = path.join(JOB_FILE);
-        let failed = |why: io::Error| unwritable(&file, &why, lang);
-        let identity = Identity::of(job, shards).map_err(failed)?;
+        let failed = |error: io::Error| write_error_message(&file, &error, lang);
+        let identity = JobIdentity::new(job, shards).map_err(failed)?;
         let (schema, description) = (JOB_SCHEMA.to_owned(), &job.description);
         let content = JobFile { schema, job: identity.clone(), description };
-        let text = serde_json::to_string(&content).map_err(|why| failed(why.into()))? + "\n";
+        let text = serde_json::to_string(&content).map_err(|error| failed(error.into()))? + "\n";
         match atomic_write::create(&file, text.as_bytes()) {
-            Err(why) if why.kind() == ErrorKind::AlreadyExists => {
-                let found = read_text_file::read(&file).map_err(failed)?;
-                if found != text {
-                    let other = serde_json::from_str::<JobFile<Value>>(&found).ok();
+            Err(error) if error.kind() == ErrorKind::AlreadyExists => {
+                let stored = read_text_file::read(&file).map_err(failed)?;
+                if stored != text {
+                    let other = serde_json::from_str::<JobFile<Value>>(&stored).ok();
                     if let Some(other) = other.filter(|other| other.job != identity) {
-                        return Err(other_job(path, &other.job, &identity, lang));
+                        return Err(other_job_message(path, &other.job, &identity, lang));
                     }
-                    // It is cut off or damaged.
+                    // The existing file is truncated or corrupt.
                     atomic_write::replace(&file, text.as_bytes()).map_err(failed)?;
                 }
             }
             created => created.map_err(failed)?,
         }
-        Ok(Folder { path: path.to_owned(), identity })
+        Ok(ShardDirectory { path: path.to_owned(), identity })
     }
 
     /// Reads the job of a folder.
     ///
-    /// Errors: a sentence; there is no job, or it is not the expected one, or not one for this build.
+    /// Errors: the job is missing, differs from `expected`, or is from another build.
     pub(super) fn open<D: Serialize + DeserializeOwned>(
         path: &Path,
         verb: &'static str,
-        expected: Option<&Job<D>>,
+        expected: Option<&ShardedJob<D>>,
         lang: Lang,
-    ) -> Result<(Folder, Job<D>), String> {
+    ) -> Result<(ShardDirectory, ShardedJob<D>), String> {
         let file = path.join(JOB_FILE);
-        let no_job = |why: &str| {
-            Shards::NoJob.fill(lang, &[("file", file.display().to_string().as_str()), ("why", why)])
+        let no_job = |detail: &str| {
+            Shards::NoJob
+                .fill(lang, &[("file", file.display().to_string().as_str()), ("why", detail)])
         };
         let damaged = || no_job(Shards::Damaged.text(lang));
-        let text = read_text_file::read(&file).map_err(|why| no_job(&reason(&why, lang)))?;
-        let JobFile::<Value> { job: found, description, .. } =
+        let text = read_text_file::read(&file)
+            .map_err(|error| no_job(&describe_io_error(&error, lang)))?;
+        let JobFile::<Value> { job: stored, description, .. } =
             serde_json::from_str(&text).map_err(|_| damaged())?;
         let folder = path.display().to_string();
-        if found.build != this_build() {
-            let args = [("folder", folder), ("found", found.build), ("wanted", this_build())];
+        if stored.build != current_build() {
+            let args = [("folder", folder), ("found", stored.build), ("wanted", current_build())];
             return Err(Shards::MergeWithOtherBuild.fill(lang, &args));
         }
-        if found.verb != verb {
-            return Err(Shards::OtherVerb.fill(lang, &[("folder", folder), ("verb", found.verb)]));
+        if stored.verb != verb {
+            return Err(Shards::OtherVerb.fill(lang, &[("folder", folder), ("verb", stored.verb)]));
         }
         let description = serde_json::from_value(description).map_err(|_| damaged())?;
-        let (command, seeds) = (found.command.clone(), found.seeds.clone());
-        let job = Job { verb, command, seeds, description };
-        let identity = |job: &Job<D>| Identity::of(job, found.shards).map_err(|_| damaged());
-        let is_possible = (1..=SHARDS_MAX).contains(&found.shards) && !found.seeds.is_empty();
-        if !is_possible || identity(&job)? != found {
+        let (command, seeds) = (stored.command.clone(), stored.seeds.clone());
+        let job = ShardedJob { verb, command, seeds, description };
+        let identity =
+            |job: &ShardedJob<D>| JobIdentity::new(job, stored.shards).map_err(|_| damaged());
+        let is_valid = (1..=MAX_SHARDS).contains(&stored.shards) && !stored.seeds.is_empty();
+        if !is_valid || identity(&job)? != stored {
             return Err(damaged());
         }
-        if let Some(wanted) = expected.map(identity).transpose()?.filter(|own| *own != found) {
-            return Err(other_job(path, &found, &wanted, lang));
+        if let Some(expected) =
+            expected.map(identity).transpose()?.filter(|identity| *identity != stored)
+        {
+            return Err(other_job_message(path, &stored, &expected, lang));
         }
-        Ok((Folder { path: path.to_owned(), identity: found }, job))
+        Ok((ShardDirectory { path: path.to_owned(), identity: stored }, job))
     }
 
-    pub(super) fn shards(&self) -> impl Iterator<Item = Shard> {
+    pub(super) fn shards(&self) -> impl Iterator<Item = JobShard> {
         let count = self.identity.shards;
-        (1..=count).map(move |index| Shard { index, count })
+        (1..=count).map(move |index| JobShard { index, count })
     }
 
-    /// `shard-03-of-64.jsonl`.
-    pub(super) fn file(&self, Shard { index, count }: Shard) -> PathBuf {
+    /// The path of a shard's file, such as `shard-03-of-64.jsonl`.
+    pub(super) fn file(&self, JobShard { index, count }: JobShard) -> PathBuf {
         let digits = count.to_string().len();
         self.path.join(format!("shard-{index:0digits$}-of-{count}.jsonl"))
     }
 
-    /// The files of a split into another number of shards, sorted.
-    pub(super) fn strays(&self) -> Vec<String> {
-        let own = format!("-of-{}.jsonl", self.identity.shards);
+    /// The shard files with a different shard count, sorted.
+    pub(super) fn stray_files(&self) -> Vec<String> {
+        let suffix = format!("-of-{}.jsonl", self.identity.shards);
         let entries = std::fs::read_dir(&self.path).into_iter().flatten();
         let names = entries.filter_map(|entry| entry.ok()?.file_name().into_string().ok());
-        let mut strays: Vec<String> = names
+        let mut stray_files: Vec<String> = names
             .filter(|name| name.starts_with("shard-") && name.ends_with(".jsonl"))
-            .filter(|name| !name.ends_with(&own))
+            .filter(|name| !name.ends_with(&suffix))
             .map(|name| self.path.join(name).display().to_string())
             .collect();
-        strays.sort_unstable();
-        strays
+        stray_files.sort_unstable();
+        stray_files
     }
 
     /// The results of a finished shard.
-    pub(super) fn read<T: DeserializeOwned>(&self, shard: Shard) -> Result<Vec<T>, Defect> {
-        let text = read_text_file::read(self.file(shard)).map_err(|why| {
-            if why.kind() == ErrorKind::NotFound {
-                Defect::Missing
+    pub(super) fn read<T: DeserializeOwned>(
+        &self,
+        shard: JobShard,
+    ) -> Result<Vec<T>, ShardFileError> {
+        let text = read_text_file::read(self.file(shard)).map_err(|error| {
+            if error.kind() == ErrorKind::NotFound {
+                ShardFileError::Missing
             } else {
-                Defect::Unreadable(why)
+                ShardFileError::Unreadable(error)
             }
         })?;
-        let (header, results) = text.trim_end().split_once('\n').ok_or(Defect::Damaged)?;
-        let header: ShardHeader = serde_json::from_str(header).map_err(|_| Defect::Damaged)?;
+        let (header, results) = text.trim_end().split_once('\n').ok_or(ShardFileError::Damaged)?;
+        let header: ShardHeader =
+            serde_json::from_str(header).map_err(|_| ShardFileError::Damaged)?;
         if header.job != self.identity {
-            return Err(Defect::Foreign(Box::new(header.job)));
+            return Err(ShardFileError::OtherJob(Box::new(header.job)));
         }
         if header.shard != shard.index || header.results != checksum(results) {
-            return Err(Defect::Damaged);
+            return Err(ShardFileError::Damaged);
         }
-        let results: Vec<T> = serde_json::from_str(results).map_err(|_| Defect::Damaged)?;
+        let results: Vec<T> = serde_json::from_str(results).map_err(|_| ShardFileError::Damaged)?;
         let last = shard.seeds(&self.identity.seeds).map(|seeds| seeds.end() - seeds.start());
         if (results.len() as u64).checked_sub(1) == last {
             Ok(results)
         } else {
-            Err(Defect::Damaged)
+            Err(ShardFileError::Damaged)
         }
     }
 
-    /// Errors: a sentence with the system's reason.
+    /// Errors: a message with the I/O error.
     pub(super) fn write<T: Serialize>(
         &self,
-        shard: Shard,
+        shard: JobShard,
         results: &[T],
         lang: Lang,
     ) -> Result<(), String> {
@@ -247,12 +257,12 @@ impl Folder {
             })?;
             atomic_write::replace(&file, format!("{header}\n{results}\n").as_bytes())
         };
-        write().map_err(|why| unwritable(&file, &why, lang))
+        write().map_err(|error| write_error_message(&file, &error, lang))
     }
 }
 
-fn this_build() -> String {
-    let Build { version, engine } = Build::current();
+fn current_build() -> String {
+    let BuildIdentity { version, engine } = BuildIdentity::current();
     format!("{version}+{}", engine.unwrap_or_default())
 }
 
@@ -262,12 +272,20 @@ fn checksum(text: &str) -> String {
     format!("{:016x}", digest.value())
 }
 
-fn other_job(folder: &Path, found: &Identity, wanted: &Identity, lang: Lang) -> String {
-    let args = [("folder", folder.display().to_string()), ("how", found.difference(wanted, lang))];
+fn other_job_message(
+    folder: &Path,
+    stored: &JobIdentity,
+    expected: &JobIdentity,
+    lang: Lang,
+) -> String {
+    let args = [
+        ("folder", folder.display().to_string()),
+        ("how", stored.describe_difference(expected, lang)),
+    ];
     Shards::OtherJob.fill(lang, &args)
 }
 
-fn unwritable(file: &Path, why: &io::Error, lang: Lang) -> String {
-    let args = [("file", file.display().to_string()), ("why", reason(why, lang))];
+fn write_error_message(file: &Path, error: &io::Error, lang: Lang) -> String {
+    let args = [("file", file.display().to_string()), ("why", describe_io_error(error, lang))];
     Shards::Unwritable.fill(lang, &args)
 }

@@ -1,50 +1,52 @@
-//! How many colours the terminal has.
+//! Detects the terminal's color depth.
 
-use crate::cli::output::console::{Colour, Screen, no_colour};
+use crate::cli::output::console::{CliScreen, Colour, no_colour};
 use crate::cli::windows_support::has_colour_console;
 
-/// How many colours a terminal has.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub(in crate::cli) enum Depth {
-    /// None, or none are wanted.
+pub(in crate::cli) enum ColourDepth {
+    /// Color is unsupported or disabled.
     None,
-    /// Sixteen.
+    /// 16 colors.
     Basic,
-    /// The palette of 256.
+    /// 256 colors.
     Palette,
-    /// All.
-    True,
+    /// 24-bit color.
+    TrueColour,
 }
 
-/// How many colours may be used.
-pub(in crate::cli) fn depth(screen: &Screen) -> Depth {
-    match screen.look.colour {
-        Colour::Always => Depth::True,
-        Colour::Never => Depth::None,
-        Colour::Auto if no_colour() => Depth::None,
+/// The color depth to use, given `--color` and the environment.
+pub(in crate::cli) fn colour_depth(screen: &CliScreen) -> ColourDepth {
+    match screen.options.colour {
+        Colour::Always => ColourDepth::TrueColour,
+        Colour::Never => ColourDepth::None,
+        Colour::Auto if no_colour() => ColourDepth::None,
         Colour::Auto => {
-            detected(|name| std::env::var_os(name)?.into_string().ok(), has_colour_console())
+            detect_depth(|name| std::env::var_os(name)?.into_string().ok(), has_colour_console())
         }
     }
 }
 
-/// The depth by the environment. A console of Windows sets no variable, and has all colours.
-fn detected(variable: impl Fn(&str) -> Option<String>, is_windows_console: bool) -> Depth {
-    let has = |name: &str, words: &[&str]| {
-        variable(name).is_some_and(|value| words.iter().any(|word| value.contains(word)))
+/// Detects the depth from the environment. A Windows console sets no variable but supports 24-bit color.
+fn detect_depth(
+    variable: impl Fn(&str) -> Option<String>,
+    is_windows_console: bool,
+) -> ColourDepth {
+    let has = |name: &str, needles: &[&str]| {
+        variable(name).is_some_and(|value| needles.iter().any(|needle| value.contains(needle)))
     };
     if is_windows_console
         || has("COLORTERM", &["truecolor", "24bit"])
         || has("TERM", &["direct", "kitty", "alacritty"])
         || variable("WT_SESSION").is_some()
     {
-        Depth::True
+        ColourDepth::TrueColour
     } else if has("TERM", &["256"]) {
-        Depth::Palette
+        ColourDepth::Palette
     } else if has("TERM", &["xterm", "linux", "ansi", "screen"]) {
-        Depth::Basic
+        ColourDepth::Basic
     } else {
-        Depth::None
+        ColourDepth::None
     }
 }
 
@@ -53,21 +55,24 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_console_of_windows_has_colours_without_any_variable() {
-        assert_eq!(detected(|_| None, true), Depth::True);
-        assert_eq!(detected(|_| None, false), Depth::None);
+    fn windows_console_has_true_colour_without_env_vars() {
+        assert_eq!(detect_depth(|_| None, true), ColourDepth::TrueColour);
+        assert_eq!(detect_depth(|_| None, false), ColourDepth::None);
     }
 
     #[test]
-    fn elsewhere_the_environment_decides() {
-        for (name, value, wanted) in [
-            ("COLORTERM", "truecolor", Depth::True),
-            ("WT_SESSION", "1", Depth::True),
-            ("TERM", "xterm-256color", Depth::Palette),
-            ("TERM", "linux", Depth::Basic),
-            ("TERM", "vt100", Depth::None),
+    fn colour_depth_is_detected_from_the_environment() {
+        for (name, value, expected) in [
+            ("COLORTERM", "truecolor", ColourDepth::TrueColour),
+            ("WT_SESSION", "1", ColourDepth::TrueColour),
+            ("TERM", "xterm-256color", ColourDepth::Palette),
+            ("TERM", "linux", ColourDepth::Basic),
+            ("TERM", "vt100", ColourDepth::None),
         ] {
-            assert_eq!(detected(|asked| (asked == name).then(|| value.to_owned()), false), wanted);
+            assert_eq!(
+                detect_depth(|key| (key == name).then(|| value.to_owned()), false),
+                expected
+            );
         }
     }
 }

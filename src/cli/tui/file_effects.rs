@@ -16,104 +16,104 @@ use crate::texts::output_files::Output;
 use crate::texts::version_compatibility::Compatibility;
 
 use crate::cli::exercises::learner_workspace;
-use crate::cli::exercises::watcher::Watch;
+use crate::cli::exercises::watcher::ExerciseWatcher;
 use crate::cli::exercises::{lesson_progress_file, user_data};
-use crate::cli::exit_codes::Exit;
+use crate::cli::exit_codes::CliExit;
 use crate::cli::input_sources;
-use crate::cli::input_sources::Shelf;
+use crate::cli::input_sources::InputSources;
 use crate::cli::kubectl_files;
-use crate::cli::output::console::Screen;
-use crate::cli::output::file_error::{Trouble, trouble};
-use crate::cli::tui::server::Server;
-use crate::cli::tui::session_files::{self, SESSION, Session};
+use crate::cli::output::console::CliScreen;
+use crate::cli::output::file_error::{FileAccessError, write_error};
+use crate::cli::tui::server::DashboardServer;
+use crate::cli::tui::session_files::{self, SESSION_FILE, SessionAutosave};
 
-/// What the host goes on with.
+/// The event loop's next action.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(in crate::cli) enum Next {
-    /// With the next key.
-    On,
-    /// It ends.
-    End,
-    /// It gives the terminal to an editor for this file.
+pub(in crate::cli) enum HostAction {
+    Continue,
+    Quit,
+    /// Open this file in an editor.
     Edit(String),
-    /// It gives the terminal to an editor for this text, and the result to kubectl.
+    /// Open this text in an editor and pass the result to kubectl.
     EditText(String),
 }
 
-/// What a write was for.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
-enum Purpose {
-    /// The record of this exercise.
+enum WriteTarget {
+    /// The progress record of this exercise.
     Progress(String),
-    /// This file of the learner's.
+    /// One of the learner's files.
     Work(String),
-    /// The session, under whatever name.
+    /// The session, under any file name.
     Save,
 }
 
-/// The files of one dashboard.
+/// The files and the server of one dashboard.
 #[derive(Debug)]
-pub(in crate::cli) struct Host {
-    /// The learner's file.
-    pub(in crate::cli) watch: Watch,
-    /// The session.
-    pub(in crate::cli) session: Session,
+pub(in crate::cli) struct TerminalHost {
+    /// Watches the learner's files.
+    pub(in crate::cli) watch: ExerciseWatcher,
+    pub(in crate::cli) session: SessionAutosave,
     /// The server of `:serve`.
-    pub(in crate::cli) server: Server,
+    pub(in crate::cli) server: DashboardServer,
     /// The writes that failed and did not succeed later.
-    failed: BTreeMap<Purpose, Trouble>,
+    failed: BTreeMap<WriteTarget, FileAccessError>,
     /// [`App::done`] when the session was saved by name.
     saved: Option<[usize; 3]>,
-    /// The user knows that the place in the lessons cannot be stored.
+    /// Whether the user was warned that lesson progress cannot be saved.
     has_warned: bool,
 }
 
-impl Host {
-    /// Nothing is watched or written yet.
-    pub(in crate::cli) fn new() -> Host {
-        let (session, failed) = (Session::default(), BTreeMap::new());
-        Host {
-            watch: Watch::new(),
+impl TerminalHost {
+    pub(in crate::cli) fn new() -> TerminalHost {
+        let (session, failed) = (SessionAutosave::default(), BTreeMap::new());
+        TerminalHost {
+            watch: ExerciseWatcher::new(),
             session,
-            server: Server::default(),
+            server: DashboardServer::default(),
             failed,
             saved: None,
             has_warned: false,
         }
     }
 
-    /// Carries out what the dashboard wants; says what is to be done with the terminal.
-    pub(in crate::cli) fn carry_out(&mut self, app: &mut App) -> Next {
-        let mut next = Next::On;
-        self.keep_course(app);
+    /// Executes the dashboard's pending effects and returns the event loop's next action.
+    pub(in crate::cli) fn execute_effects(&mut self, app: &mut App) -> HostAction {
+        let mut next = HostAction::Continue;
+        self.save_course_state(app);
         for effect in app.effects() {
             match effect {
-                Effect::Quit => next = Next::End,
-                Effect::Sit(id) => self.watch.sit(&id, app),
-                Effect::Again => self.watch.again(app),
-                Effect::Edit(file) if next == Next::On => next = Next::Edit(file),
+                Effect::Quit => next = HostAction::Quit,
+                Effect::Sit(id) => self.watch.open_exercise(&id, app),
+                Effect::Again => self.watch.reset_exercise(app),
+                Effect::Edit(file) if next == HostAction::Continue => next = HostAction::Edit(file),
                 Effect::Edit(_) => {}
                 Effect::Progress(id) => {
-                    let written = learner_workspace::save_one(app.progress(), &id);
-                    self.note(app, Purpose::Progress(id), written);
+                    let result = learner_workspace::save_record(app.progress(), &id);
+                    self.record_write_result(app, WriteTarget::Progress(id), result);
                 }
-                Effect::Apply(words) => app.apply(&words, &Shelf::new(app.look().lang)),
+                Effect::Apply(step) => app.apply(&step, &InputSources::new(app.look().lang)),
                 Effect::Write { file, text } => self.write(app, &file, &text),
                 Effect::Journal { file, text } => {
-                    let written = learner_workspace::put(&file, &text).map_err(trouble(&file));
-                    self.note(app, Purpose::Work(file), written);
-                    self.watch.pass_over();
+                    let result =
+                        learner_workspace::write_file(&file, &text).map_err(write_error(&file));
+                    self.record_write_result(app, WriteTarget::Work(file), result);
+                    self.watch.ignore_current_save();
                 }
-                Effect::Answer { file, name, value } => self.answer(app, &file, (&name, &value)),
+                Effect::Answer { file, name, value } => {
+                    self.write_answer(app, &file, (&name, &value))
+                }
                 Effect::Save { name, text } => self.save(app, &name, &text),
                 Effect::ReadManifests(name) if name == "-" => {
                     app.provide(Err(Kubectl::NoStdin.text(app.look().lang).to_owned()));
                 }
-                Effect::ReadManifests(name) => {
-                    app.provide(kubectl_files::manifests(&self.watch.located(&name)))
+                Effect::ReadManifests(name) => app.provide(kubectl_files::read_manifest_files(
+                    &self.watch.resolve_manifest_path(&name),
+                )),
+                Effect::ReadFile(name) => app.provide(kubectl_files::read_file(&name)),
+                Effect::EditText(text) if next == HostAction::Continue => {
+                    next = HostAction::EditText(text)
                 }
-                Effect::ReadFile(name) => app.provide(kubectl_files::file(&name)),
-                Effect::EditText(text) if next == Next::On => next = Next::EditText(text),
                 Effect::EditText(_) => {}
                 Effect::Serve => self.server.start(app),
                 Effect::StopServing => self.server.stop(app),
@@ -122,76 +122,90 @@ impl Host {
         next
     }
 
-    /// Stores the place in the lessons and the language. A read-only folder is mentioned once.
-    fn keep_course(&mut self, app: &mut App) {
+    /// Saves the lesson progress and the language. A failure is reported only once.
+    fn save_course_state(&mut self, app: &mut App) {
         if let Some(lang) = app.unsaved_language() {
-            user_data::keep_language(lang);
+            user_data::save_language(lang);
         }
-        if let Some(Err(why)) = app.unsaved_lessons().map(lesson_progress_file::save)
+        if let Some(Err(error)) = app.unsaved_lessons().map(lesson_progress_file::save)
             && !std::mem::replace(&mut self.has_warned, true)
         {
-            app.tell(Role::Warning, why.text(app.look().lang));
+            app.tell(Role::Warning, error.text(app.look().lang));
         }
     }
 
-    /// Keeps the session for the last time and says where, if `announce`; names what is lost.
-    pub(in crate::cli) fn close(mut self, app: &App, announce: bool, screen: &mut Screen) -> Exit {
+    /// Saves the session on exit, prints its path if `announce`, and reports failed writes.
+    pub(in crate::cli) fn close(
+        mut self,
+        app: &App,
+        announce: bool,
+        screen: &mut CliScreen,
+    ) -> CliExit {
         let lang = screen.lang;
-        let mut exit = Exit::Fine;
+        let mut exit = CliExit::Success;
         match self.session.close(app) {
-            Ok(true) if self.session.beside.is_some() => {
-                if let Some((file, why)) = &self.session.beside {
-                    screen.complain(&why.text(lang));
-                    screen.complain(&Compatibility::SessionBeside.fill(lang, &[("file", file)]));
+            Ok(true) if self.session.fallback.is_some() => {
+                if let Some((file, error)) = &self.session.fallback {
+                    screen.error(&error.text(lang));
+                    screen.error(&Compatibility::SessionBeside.fill(lang, &[("file", file)]));
                 }
             }
             Ok(true) if announce => {
-                screen.talk(&Talk::SessionKept.fill(lang, &[("file", SESSION)]));
+                screen.info(&Talk::SessionKept.fill(lang, &[("file", SESSION_FILE)]));
             }
-            Err(why) if self.saved != app.done() => {
-                let text = Output::SessionUnkept.fill(lang, &[("why", why.text(lang))]);
-                screen.complain(&format!("{}: {text}", Talk::Error.text(lang)));
-                exit = Exit::Files;
+            Err(error) if self.saved != app.done() => {
+                let text = Output::SessionUnkept.fill(lang, &[("why", error.text(lang))]);
+                screen.error(&format!("{}: {text}", Talk::Error.text(lang)));
+                exit = CliExit::Io;
             }
             Ok(_) | Err(_) => {}
         }
         for file in self.session.moved() {
-            screen.talk(&Output::FormerSession.fill(lang, &[("file", file)]));
+            screen.info(&Output::FormerSession.fill(lang, &[("file", file)]));
         }
-        for why in self.failed.values() {
-            exit = why.told(screen);
+        for error in self.failed.values() {
+            exit = error.report(screen);
         }
         exit
     }
 
-    /// Shows a failure and remembers it for the end; true when the write succeeded.
-    fn note(&mut self, app: &mut App, purpose: Purpose, written: Result<(), Trouble>) -> bool {
-        let Err(why) = written else {
-            self.failed.remove(&purpose);
+    /// Shows a failure and records it for the report on exit. Returns whether the write succeeded.
+    fn record_write_result(
+        &mut self,
+        app: &mut App,
+        target: WriteTarget,
+        result: Result<(), FileAccessError>,
+    ) -> bool {
+        let Err(error) = result else {
+            self.failed.remove(&target);
             return true;
         };
-        app.tell(Role::Bad, why.text(app.look().lang));
-        self.failed.insert(purpose, why);
+        app.tell(Role::Bad, error.text(app.look().lang));
+        self.failed.insert(target, error);
         false
     }
 
     fn save(&mut self, app: &mut App, name: &str, text: &str) {
         let lang = app.look().lang;
-        if let Some(why) = input_sources::wrong_ending(name, lang) {
-            return app.tell(Role::Bad, why);
+        if let Some(error) = input_sources::check_extension(name, lang) {
+            return app.tell(Role::Bad, error);
         }
-        let written = session_files::create(Path::new(name), text.as_bytes());
-        if written.as_ref().is_err_and(|why| why.kind() == ErrorKind::AlreadyExists) {
+        let result = session_files::create(Path::new(name), text.as_bytes());
+        if result.as_ref().is_err_and(|error| error.kind() == ErrorKind::AlreadyExists) {
             app.tell(Role::Bad, Talk::FileThere.fill(lang, &[("file", name)]));
-        } else if self.note(app, Purpose::Save, written.map_err(trouble(name))) {
+        } else if self.record_write_result(
+            app,
+            WriteTarget::Save,
+            result.map_err(write_error(name)),
+        ) {
             app.saved();
             self.saved = app.done();
             app.tell(Role::Good, Talk::Wrote.fill(lang, &[("file", name)]));
         }
     }
 
-    /// An answer goes into the file as it is now: what was saved meanwhile stays.
-    fn answer(&mut self, app: &mut App, file: &str, (name, value): (&str, &str)) {
+    /// Re-reads the file before inserting the answer, so that other edits are preserved.
+    fn write_answer(&mut self, app: &mut App, file: &str, (name, value): (&str, &str)) {
         let text = crate::cli::read_text_file::read(file).ok();
         let text = text.and_then(|text| with_answer(app, &text, (name, value)));
         let Some(text) = text else {
@@ -201,11 +215,11 @@ impl Host {
         self.write(app, file, &text);
     }
 
-    /// The learner's file gets another text, and is judged like any save.
+    /// Replaces the learner's file, which is then graded like any other save.
     fn write(&mut self, app: &mut App, file: &str, text: &str) {
-        let written = learner_workspace::put(file, text).map_err(trouble(file));
-        if self.note(app, Purpose::Work(file.to_owned()), written) {
-            self.watch.look(app);
+        let result = learner_workspace::write_file(file, text).map_err(write_error(file));
+        if self.record_write_result(app, WriteTarget::Work(file.to_owned()), result) {
+            self.watch.poll(app);
         }
     }
 }

@@ -1,93 +1,101 @@
 //! Sessions of the dashboard on disk.
 //!
-//! `.prova/oturum.ron` holds the session that changed last. A session that has to make room for
-//! another, whether its dashboard has ended or is still open, moves to `.prova/oturum-N.ron`.
+//! `.prova/oturum.ron` holds the most recently changed session. The session that it replaces is moved to
+//! `.prova/oturum-N.ron`, even if its dashboard is still open.
 
 use std::io::{self, ErrorKind};
 use std::path::Path;
 
 use crate::dashboard::app::App;
 
-use crate::cli::output::file_error::{Trouble, trouble};
+use crate::cli::output::file_error::{FileAccessError, write_error};
 use crate::cli::output::{atomic_write, owner_only_file};
 
-/// Where the session that changed last is kept.
-pub(in crate::cli) const SESSION: &str = ".prova/oturum.ron";
+/// The file of the most recently changed session.
+pub(in crate::cli) const SESSION_FILE: &str = ".prova/oturum.ron";
 
-/// What one dashboard has written of its session.
+/// The autosave state of one dashboard's session.
 #[derive(Debug, Default)]
-pub(in crate::cli) struct Session {
+pub(in crate::cli) struct SessionAutosave {
     /// [`App::done`] at the last attempt to write.
-    done: Option<[usize; 3]>,
+    saved_version: Option<[usize; 3]>,
     /// The text that the next write supersedes.
     written: Option<String>,
-    /// The files to which it moved other sessions.
+    /// The files that other sessions were moved to.
     moved: Vec<String>,
-    /// Its own file and the reason, if [`SESSION`] has a later format version and stays.
-    pub(in crate::cli) beside: Option<(String, Trouble)>,
+    /// The file used instead, and the reason, if [`SESSION_FILE`] has a newer format version.
+    pub(in crate::cli) fallback: Option<(String, FileAccessError)>,
 }
 
-impl Session {
+impl SessionAutosave {
     /// Writes the session if it has changed, so that neither a closed window nor a crash loses it.
-    /// A failure is reported by [`close`](Session::close), which tries again.
-    pub(in crate::cli) fn keep(&mut self, app: &App) {
-        let Some(done) = app.done().filter(|done| Some(*done) != self.done) else { return };
-        // Another scenario was opened, and with it another session.
-        if self.done.replace(done).is_some_and(|before| before[0] != done[0]) {
+    /// A failure is reported by [`save_on_exit`](SessionAutosave::close), which tries again.
+    pub(in crate::cli) fn save_if_changed(&mut self, app: &App) {
+        let Some(version) = app.done().filter(|version| Some(*version) != self.saved_version)
+        else {
+            return;
+        };
+        // Opening another scenario starts a new session.
+        if self.saved_version.replace(version).is_some_and(|before| before[0] != version[0]) {
             self.written = None;
         }
-        if let Some(text) = app.session(SESSION) {
+        if let Some(text) = app.session(SESSION_FILE) {
             let _ = self.write(text);
         }
     }
 
-    /// Makes this session the last one; false when there is nothing to keep.
+    /// Saves this session as the most recent one. Returns `false` if there is nothing to save.
     ///
-    /// Errors: it cannot be written.
-    pub(in crate::cli) fn close(&mut self, app: &App) -> Result<bool, Trouble> {
-        self.keep(app);
-        let Some(text) = app.session(SESSION) else { return Ok(false) };
-        self.write(text).map(|()| true).map_err(trouble(SESSION))
+    /// Errors: the file cannot be written.
+    pub(in crate::cli) fn close(&mut self, app: &App) -> Result<bool, FileAccessError> {
+        self.save_if_changed(app);
+        let Some(text) = app.session(SESSION_FILE) else { return Ok(false) };
+        self.write(text).map(|()| true).map_err(write_error(SESSION_FILE))
     }
 
-    /// The files that hold the sessions for which this one made room.
+    /// The files of the sessions that this one displaced.
     pub(in crate::cli) fn moved(&self) -> impl Iterator<Item = &String> {
         self.moved.iter().filter(|name| Path::new(name).exists())
     }
 
     fn write(&mut self, text: String) -> io::Result<()> {
         let _lock = atomic_write::lock()?;
-        let is_own = |bytes: &[u8]| self.written.as_ref().is_some_and(|it| it.as_bytes() == bytes);
-        let last = match std::fs::read(SESSION) {
+        let is_this_session =
+            |bytes: &[u8]| self.written.as_ref().is_some_and(|text| text.as_bytes() == bytes);
+        let last = match std::fs::read(SESSION_FILE) {
             Ok(bytes) => Some(bytes),
-            Err(why) if why.kind() == ErrorKind::NotFound => None,
-            Err(why) => return Err(why),
+            Err(error) if error.kind() == ErrorKind::NotFound => None,
+            Err(error) => return Err(error),
         };
-        let Some(other) = last.filter(|bytes| !is_own(bytes)) else {
-            replace(Path::new(SESSION), text.as_bytes())?;
+        let Some(other) = last.filter(|bytes| !is_this_session(bytes)) else {
+            replace(Path::new(SESSION_FILE), text.as_bytes())?;
             self.written = Some(text);
             return Ok(());
         };
-        let former = former();
-        let number = former.last().map_or(2, |(number, _)| number.saturating_add(1));
-        let aside = numbered(number);
-        if let Err(why) = crate::cli::output::newer_format_files::refuse_session(SESSION, &other) {
-            let own = self.beside.take().filter(|_| self.written.is_some());
-            let (file, _) = self.beside.insert(own.unwrap_or((aside, why)));
+        let archived = archived_sessions();
+        let number = archived.last().map_or(2, |(number, _)| number.saturating_add(1));
+        let archive = archive_path(number);
+        if let Err(error) =
+            crate::cli::output::newer_format_files::check_session_version(SESSION_FILE, &other)
+        {
+            let existing = self.fallback.take().filter(|_| self.written.is_some());
+            let (file, _) = self.fallback.insert(existing.unwrap_or((archive, error)));
             replace(Path::new(file), text.as_bytes())?;
             self.written = Some(text);
             return Ok(());
         }
-        create(Path::new(&aside), &other)?;
-        replace(Path::new(SESSION), text.as_bytes())
-            .inspect_err(|_| drop(std::fs::remove_file(&aside)))?;
-        // Another dashboard has moved the earlier state of this session aside.
-        let mut names = former.iter().rev().map(|(_, name)| name);
-        if let Some(name) = names.find(|name| std::fs::read(name).is_ok_and(|it| is_own(&it))) {
+        create(Path::new(&archive), &other)?;
+        replace(Path::new(SESSION_FILE), text.as_bytes())
+            .inspect_err(|_| drop(std::fs::remove_file(&archive)))?;
+        // Remove this session's earlier state if another dashboard archived it.
+        let mut names = archived.iter().rev().map(|(_, name)| name);
+        if let Some(name) =
+            names.find(|name| std::fs::read(name).is_ok_and(|bytes| is_this_session(&bytes)))
+        {
             let _ = std::fs::remove_file(name);
         }
-        self.moved.retain(|name| *name != aside);
-        self.moved.push(aside);
+        self.moved.retain(|name| *name != archive);
+        self.moved.push(archive);
         self.written = Some(text);
         Ok(())
     }
@@ -104,33 +112,35 @@ fn replace(path: &Path, session: &[u8]) -> io::Result<()> {
     write(path, session)
 }
 
-/// Creates a file with the text of a session, wherever it goes.
+/// Creates a session file at any path.
 ///
-/// Errors: `AlreadyExists` when anything has this name, or the system's reason.
+/// Errors: `AlreadyExists` if the path exists, or any other I/O error.
 pub(in crate::cli) fn create(path: &Path, session: &[u8]) -> io::Result<()> {
     let write = if has_requests(session) { owner_only_file::create } else { atomic_write::create };
     write(path, session)
 }
 
-fn numbered(number: u64) -> String {
+fn archive_path(number: u64) -> String {
     format!(".prova/oturum-{number}.ron")
 }
 
-fn number_of(file_name: &str) -> Option<u64> {
+fn archive_number(file_name: &str) -> Option<u64> {
     file_name.strip_prefix("oturum-")?.strip_suffix(".ron")?.parse().ok()
 }
 
 /// The earlier sessions by number and name, the oldest first.
-pub(in crate::cli) fn former() -> Vec<(u64, String)> {
+pub(in crate::cli) fn archived_sessions() -> Vec<(u64, String)> {
     let entries = std::fs::read_dir(".prova").into_iter().flatten().flatten();
-    let numbers = entries.filter_map(|entry| number_of(entry.file_name().to_str()?));
-    let mut found: Vec<(u64, String)> = numbers.map(|number| (number, numbered(number))).collect();
-    found.sort_unstable();
-    found
+    let numbers = entries.filter_map(|entry| archive_number(entry.file_name().to_str()?));
+    let mut sessions: Vec<(u64, String)> =
+        numbers.map(|number| (number, archive_path(number))).collect();
+    sessions.sort_unstable();
+    sessions
 }
 
-/// The file of the kept session that a name means, if it means one.
-pub(in crate::cli) fn named(name: &str) -> Option<String> {
-    let mut all = former().into_iter().map(|(_, name)| name).chain([SESSION.to_owned()]);
-    all.find(|file| Path::new(name.trim_start_matches("./")) == Path::new(file))
+/// The saved session file that `name` refers to, if any.
+pub(in crate::cli) fn find_session(name: &str) -> Option<String> {
+    let mut files =
+        archived_sessions().into_iter().map(|(_, name)| name).chain([SESSION_FILE.to_owned()]);
+    files.find(|file| Path::new(name.trim_start_matches("./")) == Path::new(file))
 }

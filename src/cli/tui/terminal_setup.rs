@@ -1,8 +1,7 @@
 //! Sets up the terminal for the dashboard and restores it on every exit path.
 //!
-//! Raw mode, the alternate screen, the mouse and pasted text are switched on together and off
-//! together: at the end, on a panic (before its words are printed), on a signal, and while the
-//! program is suspended.
+//! Raw mode, the alternate screen, mouse capture and bracketed paste are enabled together. They are disabled
+//! on exit, on a panic (before its message is printed), on a signal, and while the program is suspended.
 
 use std::io::{Stdout, Write as _, stdout};
 use std::sync::atomic::{AtomicBool, Ordering};
@@ -18,28 +17,28 @@ use crossterm::{cursor, execute};
 
 use crate::dashboard::key_press::{Key, Press};
 
-/// Whether the terminal is ours: what a panic must give back.
-static OURS: AtomicBool = AtomicBool::new(false);
+/// Whether the terminal is set up for the dashboard, so that a panic must restore it.
+static IS_ACTIVE: AtomicBool = AtomicBool::new(false);
 
-/// The terminal while it is ours.
+/// Restores the terminal when dropped.
 #[derive(Debug)]
-pub(in crate::cli) struct Held {
+pub(in crate::cli) struct TerminalGuard {
     mouse: bool,
 }
 
-impl Held {
-    /// Takes the terminal.
+impl TerminalGuard {
+    /// Sets up the terminal for the dashboard.
     ///
-    /// Errors: it is none, or it does not obey.
-    pub(in crate::cli) fn take(mouse: bool) -> std::io::Result<Held> {
-        let held = Held { mouse };
-        held.enter()?;
-        Ok(held)
+    /// Errors: there is no terminal, or terminal I/O failed.
+    pub(in crate::cli) fn acquire(mouse: bool) -> std::io::Result<TerminalGuard> {
+        let guard = TerminalGuard { mouse };
+        guard.enter()?;
+        Ok(guard)
     }
 
     fn enter(&self) -> std::io::Result<()> {
         enable_raw_mode()?;
-        OURS.store(true, Ordering::SeqCst);
+        IS_ACTIVE.store(true, Ordering::SeqCst);
         let mut out: Stdout = stdout();
         execute!(out, EnterAlternateScreen, cursor::Hide)?;
         // The legacy console of Windows has no such mode; pasted text arrives as keys there.
@@ -50,62 +49,63 @@ impl Held {
         Ok(())
     }
 
-    /// Gives the terminal back, lets the shell go on, and takes it again when woken.
+    /// Restores the terminal, suspends the process, and sets the terminal up again on resume.
     ///
-    /// Errors: it does not obey.
+    /// Errors: terminal I/O failed.
     #[cfg(unix)]
     pub(in crate::cli) fn suspend(&self) -> std::io::Result<()> {
-        give_back();
+        restore_terminal();
         signal_hook::low_level::emulate_default_handler(signal_hook::consts::SIGTSTP)?;
         self.enter()
     }
 
-    /// Gives the terminal to another program while `use_it` runs.
+    /// Releases the terminal to another program for the duration of `run`.
     ///
-    /// Errors: the terminal does not obey.
-    pub(in crate::cli) fn lend<T>(&self, use_it: impl FnOnce() -> T) -> std::io::Result<T> {
-        give_back();
-        let given = use_it();
+    /// Errors: terminal I/O failed.
+    pub(in crate::cli) fn with_released<T>(&self, run: impl FnOnce() -> T) -> std::io::Result<T> {
+        restore_terminal();
+        let result = run();
         self.enter()?;
-        Ok(given)
+        Ok(result)
     }
 
-    /// There is nothing to suspend to.
+    /// Does nothing: this platform has no job control.
     #[cfg(not(unix))]
     pub(in crate::cli) fn suspend(&self) -> std::io::Result<()> {
         Ok(())
     }
 }
 
-impl Drop for Held {
+impl Drop for TerminalGuard {
     fn drop(&mut self) {
-        give_back();
+        restore_terminal();
     }
 }
 
-/// Whether the dashboard has the terminal, and not the shell or an editor.
+/// Whether the dashboard, rather than the shell or an editor, controls the terminal.
 #[cfg(unix)]
-pub(in crate::cli) fn is_ours() -> bool {
-    OURS.load(Ordering::SeqCst)
+pub(in crate::cli) fn is_active() -> bool {
+    IS_ACTIVE.load(Ordering::SeqCst)
 }
 
-/// Gives the terminal back, if it is ours; what cannot be switched off any more is left.
-pub(in crate::cli) fn give_back() {
-    if !OURS.swap(false, Ordering::SeqCst) {
+/// Restores the terminal if it is set up, ignoring errors.
+pub(in crate::cli) fn restore_terminal() {
+    if !IS_ACTIVE.swap(false, Ordering::SeqCst) {
         return;
     }
     let mut out = stdout();
-    // On its own: on Windows it fails where the mouse was never captured, and the rest must follow.
+    // A separate call, because on Windows it fails if the mouse was never captured, and the rest must still
+    // run.
     let _ = execute!(out, DisableMouseCapture);
     let _ = execute!(out, DisableBracketedPaste, LeaveAlternateScreen, cursor::Show);
     let _ = disable_raw_mode();
     let _ = out.flush();
 }
 
-/// A key of the terminal as a key of the dashboard; none for keys it does not know.
-pub(in crate::cli) fn press(event: KeyEvent) -> Option<Press> {
+/// Converts a crossterm key event. Returns `None` for unsupported keys.
+pub(in crate::cli) fn convert_key(event: KeyEvent) -> Option<Press> {
     let key = match event.code {
-        KeyCode::Char(letter) => Key::Letter(letter),
+        KeyCode::Char(ch) => Key::Letter(ch),
         KeyCode::Enter => Key::Enter,
         KeyCode::Esc => Key::Esc,
         KeyCode::Tab | KeyCode::BackTab => Key::Tab,
@@ -132,7 +132,7 @@ pub(in crate::cli) fn press(event: KeyEvent) -> Option<Press> {
         | KeyCode::Media(_)
         | KeyCode::Modifier(_) => return None,
     };
-    // With AltGr some terminals report Control and Alt together: the letter alone is meant.
+    // Some terminals report AltGr as Control plus Alt. Treat that as the plain character.
     let alt = event.modifiers.contains(KeyModifiers::ALT);
     let ctrl = event.modifiers.contains(KeyModifiers::CONTROL) && !alt;
     let shift = event.modifiers.contains(KeyModifiers::SHIFT);
@@ -145,8 +145,8 @@ mod tests {
     use super::*;
 
     #[test]
-    fn keys_of_the_terminal_are_keys_of_the_dashboard() {
-        let event = |code, modifiers| press(KeyEvent::new(code, modifiers));
+    fn terminal_keys_convert_to_dashboard_keys() {
+        let event = |code, modifiers| convert_key(KeyEvent::new(code, modifiers));
         assert_eq!(event(KeyCode::Char('B'), KeyModifiers::SHIFT), Some(Press::letter('B')));
         assert_eq!(event(KeyCode::Right, KeyModifiers::SHIFT), Some(Press::shift(Key::Right)));
         assert_eq!(event(KeyCode::Char('p'), KeyModifiers::CONTROL), Some(Press::ctrl('p')));

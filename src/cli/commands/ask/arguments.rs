@@ -4,7 +4,9 @@ use clap::{Arg, ArgMatches};
 
 use crate::api::label_selector_parser::Selector;
 use crate::ask::{AskOptions, QUESTIONS, QuestionSpec, Study, localize};
-use crate::cli::clap_command_tree::{flag, many, number, option, place, positional, sub};
+use crate::cli::clap_command_tree::{
+    flag, number, option, positional, repeatable, subcommand, value_name,
+};
 use crate::cli::shared_options::{integer, is_set, text, texts};
 use crate::kernel::Span;
 use crate::scenario::did_you_mean::nearest;
@@ -18,7 +20,7 @@ const THREADS_PER_CORE_MAX: usize = 4;
 
 /// The output format.
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub(super) enum Form {
+pub(super) enum AskFormat {
     Text,
     Markdown,
     Json,
@@ -26,7 +28,7 @@ pub(super) enum Form {
 
 pub(super) struct AskArgs {
     pub(super) dump: String,
-    /// None means the whole report.
+    /// `None` means the full report.
     pub(super) question: Option<&'static QuestionSpec>,
     pub(super) arguments: Vec<String>,
     pub(super) options: AskOptions,
@@ -34,29 +36,29 @@ pub(super) struct AskArgs {
     pub(super) junit: Option<String>,
     /// 0 means one for each core.
     pub(super) threads: usize,
-    pub(super) form: Form,
+    pub(super) format: AskFormat,
 }
 
 impl AskArgs {
     /// The arguments that name files.
     pub(super) fn manifests(&self) -> Vec<String> {
-        let kinds = self.question.map(|own| own.arguments).unwrap_or_default();
+        let kinds = self.question.map(|spec| spec.arguments).unwrap_or_default();
         let files = self.arguments.iter().zip(kinds).filter(|(_, kind)| **kind == "DOSYA");
         files.map(|(name, _)| name.clone()).collect()
     }
 }
 
 /// The Turkish or the English word for a value in the help.
-fn word(lang: Lang, turkish: &'static str, english: &'static str) -> &'static str {
+fn localized(lang: Lang, turkish: &'static str, english: &'static str) -> &'static str {
     if lang == Lang::Tr { turkish } else { english }
 }
 
-/// `spike NAME FACTOR`.
+/// Formats a usage line such as `spike NAME FACTOR`.
 fn usage(question: &QuestionSpec, lang: Lang) -> String {
-    let argument = |own: &&'static str| match *own {
-        "[AD]" => word(lang, "[AD]", "[NAME]"),
-        "KAT" => word(lang, "KAT", "FACTOR"),
-        other => place(lang, other),
+    let argument = |name: &&'static str| match *name {
+        "[AD]" => localized(lang, "[AD]", "[NAME]"),
+        "KAT" => localized(lang, "KAT", "FACTOR"),
+        other => value_name(lang, other),
     };
     [question.name]
         .into_iter()
@@ -66,23 +68,24 @@ fn usage(question: &QuestionSpec, lang: Lang) -> String {
 }
 
 pub(super) fn define(lang: Lang, names: (&'static str, &'static str)) -> clap::Command {
-    let line = |own: &QuestionSpec| format!("\n  {:<19}{}", usage(own, lang), own.about.text(lang));
+    let line =
+        |spec: &QuestionSpec| format!("\n  {:<19}{}", usage(spec, lang), spec.about.text(lang));
     let questions: String = QUESTIONS.iter().map(line).collect();
-    let junit = Arg::new("junit").long("junit").value_name(place(lang, "DOSYA"));
-    let dump = positional(lang, "dump", word(lang, "DÖKÜM", "DUMP"), Command::Dump);
+    let junit = Arg::new("junit").long("junit").value_name(value_name(lang, "DOSYA"));
+    let dump = positional(lang, "dump", localized(lang, "DÖKÜM", "DUMP"), Command::Dump);
     let arguments =
-        positional(lang, "arguments", word(lang, "ARGÜMAN", "ARGUMENT"), Command::Arguments);
-    sub(lang, names, Command::About, word(lang, "DÖKÜM [SORU]", "DUMP [QUESTION]"))
+        positional(lang, "arguments", localized(lang, "ARGÜMAN", "ARGUMENT"), Command::Arguments);
+    subcommand(lang, names, Command::About, localized(lang, "DÖKÜM [SORU]", "DUMP [QUESTION]"))
         .after_help(format!("{}{questions}", Command::Questions.text(lang)))
         .arg(dump.required_unless_present("how"))
-        .arg(positional(lang, "question", word(lang, "SORU", "QUESTION"), Command::Question))
+        .arg(positional(lang, "question", localized(lang, "SORU", "QUESTION"), Command::Question))
         .arg(arguments.num_args(1..))
         .arg(flag(lang, "how", Some("nasil"), Command::How))
         .arg(
             option(
                 lang,
                 ("selector", "secici"),
-                word(lang, "ETİKETLER", "LABELS"),
+                localized(lang, "ETİKETLER", "LABELS"),
                 Command::Selector,
             )
             .short('l'),
@@ -96,8 +99,8 @@ pub(super) fn define(lang: Lang, names: (&'static str, &'static str)) -> clap::C
         .arg(number(lang, ("load", "yuk"), Command::Load))
         .arg(number(lang, ("seeds", "tohumlar"), Command::Seeds))
         .arg(number(lang, ("classes", "siniflar"), Command::Classes))
-        .arg(many(lang, ("ignore", "yok-say"), "AD", Command::Ignore))
-        .arg(many(lang, ("set", "ayar"), "AD=DEĞER", Help::Set).allow_hyphen_values(true))
+        .arg(repeatable(lang, ("ignore", "yok-say"), "AD", Command::Ignore))
+        .arg(repeatable(lang, ("set", "ayar"), "AD=DEĞER", Help::Set).allow_hyphen_values(true))
         .arg(option(lang, ("keep", "sakla"), "KLASÖR", Command::Keep))
         .arg(number(lang, ("threads", "iplik"), Help::Threads))
         .arg(flag(lang, "markdown", None, Command::Markdown).conflicts_with("json"))
@@ -108,19 +111,20 @@ pub(super) fn define(lang: Lang, names: (&'static str, &'static str)) -> clap::C
 /// Errors: the message for the first invalid argument.
 pub(super) fn parse(matches: &ArgMatches, lang: Lang) -> Result<AskArgs, String> {
     let arguments = texts(matches, "arguments");
-    let question =
-        text(matches, "question").map(|name| question(&name, arguments.len(), lang)).transpose()?;
+    let question = text(matches, "question")
+        .map(|name| find_question(&name, arguments.len(), lang))
+        .transpose()?;
     let is_given =
         |name: &str| matches.value_source(name) == Some(clap::parser::ValueSource::CommandLine);
-    for option in QUESTIONS.iter().flat_map(|own| own.options).filter(|own| is_given(own)) {
-        let takes = |own: &&QuestionSpec| own.options.contains(option);
-        let mut asked = QUESTIONS
-            .iter()
-            .filter(|own| question.map_or(own.required_arg_count() == 0, |it| it.name == own.name));
-        if !asked.any(|own| takes(&own)) {
+    for option in QUESTIONS.iter().flat_map(|spec| spec.options).filter(|name| is_given(name)) {
+        let takes = |spec: &&QuestionSpec| spec.options.contains(option);
+        let mut selected = QUESTIONS.iter().filter(|spec| {
+            question.map_or(spec.required_arg_count() == 0, |chosen| chosen.name == spec.name)
+        });
+        if !selected.any(|spec| takes(&spec)) {
             let names =
-                QUESTIONS.iter().filter(takes).map(|own| own.name).collect::<Vec<_>>().join(", ");
-            let question = question.map_or("prova ask", |own| own.name);
+                QUESTIONS.iter().filter(takes).map(|spec| spec.name).collect::<Vec<_>>().join(", ");
+            let question = question.map_or("prova ask", |spec| spec.name);
             return Err(localize!(
                 lang,
                 Command::NotForQuestion,
@@ -130,11 +134,11 @@ pub(super) fn parse(matches: &ArgMatches, lang: Lang) -> Result<AskArgs, String>
             ));
         }
     }
-    let options = options(matches, lang)?;
+    let options = parse_options(matches, lang)?;
     let cores = std::thread::available_parallelism().map_or(1, usize::from);
     let threads =
-        integer(matches, "threads").map_or(0, |own| usize::try_from(own).unwrap_or(usize::MAX));
-    let forms = [("json", Form::Json), ("markdown", Form::Markdown)];
+        integer(matches, "threads").map_or(0, |count| usize::try_from(count).unwrap_or(usize::MAX));
+    let formats = [("json", AskFormat::Json), ("markdown", AskFormat::Markdown)];
     let args = AskArgs {
         dump: text(matches, "dump").unwrap_or_default(),
         question,
@@ -143,10 +147,10 @@ pub(super) fn parse(matches: &ArgMatches, lang: Lang) -> Result<AskArgs, String>
         keep: text(matches, "keep"),
         junit: text(matches, "junit"),
         threads: threads.min(cores * THREADS_PER_CORE_MAX),
-        form: forms
+        format: formats
             .into_iter()
             .find(|(name, _)| is_set(matches, name))
-            .map_or(Form::Text, |own| own.1),
+            .map_or(AskFormat::Text, |entry| entry.1),
     };
     if args.dump == "-" && args.manifests().contains(&args.dump) {
         return Err(localize!(lang, Command::BothPiped));
@@ -154,49 +158,53 @@ pub(super) fn parse(matches: &ArgMatches, lang: Lang) -> Result<AskArgs, String>
     Ok(args)
 }
 
-fn question(name: &str, arguments: usize, lang: Lang) -> Result<&'static QuestionSpec, String> {
-    let Some(found) = QUESTIONS.iter().find(|own| own.name == name) else {
-        let names = || QUESTIONS.iter().map(|own| own.name);
-        let near = Some(nearest(name, names())).filter(|near| !near.is_empty());
-        let near = near.unwrap_or_else(|| names().map(str::to_owned).collect());
-        let hint = localize!(lang, Talk::DidYouMean, names = near.join(", "));
+fn find_question(
+    name: &str,
+    arguments: usize,
+    lang: Lang,
+) -> Result<&'static QuestionSpec, String> {
+    let Some(spec) = QUESTIONS.iter().find(|spec| spec.name == name) else {
+        let names = || QUESTIONS.iter().map(|spec| spec.name);
+        let similar = Some(nearest(name, names())).filter(|similar| !similar.is_empty());
+        let similar = similar.unwrap_or_else(|| names().map(str::to_owned).collect());
+        let hint = localize!(lang, Talk::DidYouMean, names = similar.join(", "));
         return Err(format!(
             "{}\n  {hint}",
             localize!(lang, Command::UnknownQuestion, word = name)
         ));
     };
-    if !(found.required_arg_count()..=found.arguments.len()).contains(&arguments) {
-        return Err(localize!(lang, Command::WrongArguments, usage = usage(found, lang)));
+    if !(spec.required_arg_count()..=spec.arguments.len()).contains(&arguments) {
+        return Err(localize!(lang, Command::WrongArguments, usage = usage(spec, lang)));
     }
-    Ok(found)
+    Ok(spec)
 }
 
-fn options(matches: &ArgMatches, lang: Lang) -> Result<AskOptions, String> {
-    let bad = |option: &str, word: &str, expected: &str| {
-        localize!(lang, Command::BadValue, option = option, word = word, expected = expected)
+fn parse_options(matches: &ArgMatches, lang: Lang) -> Result<AskOptions, String> {
+    let invalid = |option: &str, value: &str, expected: &str| {
+        localize!(lang, Command::BadValue, option = option, word = value, expected = expected)
     };
-    let count = |name: &str, most: u64| match integer(matches, name) {
-        Some(own) if !(1..=most).contains(&own) => {
-            Err(bad(name, &own.to_string(), &format!("1 … {most}")))
+    let count = |name: &str, max: u64| match integer(matches, name) {
+        Some(count) if !(1..=max).contains(&count) => {
+            Err(invalid(name, &count.to_string(), &format!("1 … {max}")))
         }
         other => Ok(other),
     };
     let span = |name: &str| {
-        let read = |word: String| {
-            let span = word
+        let read = |value: String| {
+            let span = value
                 .parse::<Span>()
                 .ok()
-                .filter(|own| (Span::secs(1)..=Span::hours(1)).contains(own));
-            span.ok_or_else(|| bad(name, &word, "1s … 1h"))
+                .filter(|span| (Span::secs(1)..=Span::hours(1)).contains(span));
+            span.ok_or_else(|| invalid(name, &value, "1s … 1h"))
         };
         text(matches, name).map(read).transpose()
     };
-    let selector = |word: String| {
-        word.parse::<Selector>().map_err(|_| bad("selector", &word, "pool=old,zone!=a"))
+    let selector = |value: String| {
+        value.parse::<Selector>().map_err(|_| invalid("selector", &value, "pool=old,zone!=a"))
     };
     let ignore = texts(matches, "ignore");
-    if let Some(name) = ignore.iter().find(|own| own.split('/').count() != 2) {
-        return Err(bad("ignore", name, "shop/web, shop/*"));
+    if let Some(name) = ignore.iter().find(|name| name.split('/').count() != 2) {
+        return Err(invalid("ignore", name, "shop/web, shop/*"));
     }
     Ok(AskOptions {
         lang,

@@ -1,7 +1,7 @@
 //! `--keep`: writes each answer as a scenario.
 //!
-//! Invariant: the only files that are replaced are those that begin with the signature of `prova ask`. A
-//! scenario names its inputs and copies none but a built-in one: nobody can tell all places of passwords.
+//! Invariant: only files that start with the `prova ask` signature are replaced. A scenario refers to its
+//! inputs and copies only built-in ones, because passwords could be anywhere in them.
 
 use std::io::Read as _;
 use std::path::{Component, Path, PathBuf};
@@ -9,10 +9,10 @@ use std::path::{Component, Path, PathBuf};
 use crate::ask::{
     AskInputs, QuestionAnswer, RemedyResult, SIGNATURE, ScenarioScript, Study, localize,
 };
-use crate::cli::exit_codes::Exit;
-use crate::cli::input_sources::{Shelf, short};
+use crate::cli::exit_codes::CliExit;
+use crate::cli::input_sources::{InputSources, built_in_path};
 use crate::cli::output::atomic_write;
-use crate::cli::output::console::Screen;
+use crate::cli::output::console::CliScreen;
 use crate::kernel::{OrderedMap, OrderedSet};
 use crate::scenario::load::LoadedDump;
 use crate::scenario::normalize_windows_paths::portable;
@@ -20,69 +20,75 @@ use crate::scenario::source::{Sources as _, join};
 use crate::texts::ask::Command;
 
 use super::fail;
-use crate::cli::output::file_error::trouble;
+use crate::cli::output::file_error::write_error;
 
-/// How the copy of a dump begins.
+/// The first line of a copied dump.
 const DUMP_SIGNATURE: &str = "# prova ask\n";
-/// The longest name of a file, without its ending.
-const STEM_MAX: usize = 80;
+/// The maximum length of a file name, without its extension.
+const MAX_STEM_LENGTH: usize = 80;
 
 /// The files of one answer.
 #[derive(Clone, Debug, Default)]
-pub(super) struct Kept {
+pub(super) struct SavedScenarios {
     pub(super) scenario: Option<String>,
-    /// The scenario with the change that helps.
+    /// The scenario with the remedy applied.
     pub(super) with_change: Option<String>,
 }
 
-pub(super) struct Keeper {
+pub(super) struct ScenarioSaver {
     folder: String,
-    /// The name of each input, as seen from the folder.
+    /// The path of each input, relative to `folder`.
     paths: OrderedMap<String, String>,
     stems: OrderedSet<String>,
 }
 
-impl Keeper {
+impl ScenarioSaver {
     /// Errors: the exit code, after the reason was shown.
     pub(super) fn new(
         folder: &str,
         (dump, inputs): (&LoadedDump, &AskInputs),
-        shelf: &Shelf,
-        screen: &mut Screen,
-    ) -> Result<Keeper, Exit> {
+        sources: &InputSources,
+        screen: &mut CliScreen,
+    ) -> Result<ScenarioSaver, CliExit> {
         let is_file = |name: &String| Path::new(name).is_file();
-        let is_built_in = |name: &String| dump.names() == [name.clone()] && short(name).is_some();
-        let mut all = dump.names().iter().chain(&inputs.manifests);
-        if all.any(|name| !is_file(name) && !is_built_in(name)) {
-            return Err(fail(&localize!(screen.lang, Command::KeepPiped), Exit::Usage, screen));
+        let is_built_in =
+            |name: &String| dump.names() == [name.clone()] && built_in_path(name).is_some();
+        let mut names = dump.names().iter().chain(&inputs.manifests);
+        if names.any(|name| !is_file(name) && !is_built_in(name)) {
+            return Err(fail(&localize!(screen.lang, Command::KeepPiped), CliExit::Usage, screen));
         }
-        std::fs::create_dir_all(folder).map_err(|why| trouble(folder)(why).told(screen))?;
+        std::fs::create_dir_all(folder)
+            .map_err(|error| write_error(folder)(error).report(screen))?;
         let (paths, stems) = (OrderedMap::new(), OrderedSet::new());
-        let mut keeper =
-            Keeper { folder: portable(folder).trim_end_matches('/').to_owned(), paths, stems };
+        let mut saver = ScenarioSaver {
+            folder: portable(folder).trim_end_matches('/').to_owned(),
+            paths,
+            stems,
+        };
         for name in dump.names().iter().chain(&inputs.manifests) {
             let path = if is_file(name) {
-                keeper.path_to(name).map_err(|why| trouble(name)(why).told(screen))?
+                saver.path_to(name).map_err(|error| write_error(name)(error).report(screen))?
             } else {
-                let text = format!("{DUMP_SIGNATURE}{}", shelf.read(name).unwrap_or_default());
-                keeper.write("dump.yaml", (&text, DUMP_SIGNATURE), screen)?;
+                let text = format!("{DUMP_SIGNATURE}{}", sources.read(name).unwrap_or_default());
+                saver.write("dump.yaml", (&text, DUMP_SIGNATURE), screen)?;
                 "dump.yaml".to_owned()
             };
-            keeper.paths.insert(name.clone(), path);
+            saver.paths.insert(name.clone(), path);
         }
-        Ok(keeper)
+        Ok(saver)
     }
 
-    /// A relative path, so that the folder can be moved with its inputs; an absolute one where a symbolic
-    /// link would lead that astray.
+    /// Returns a relative path, so that the directory can be moved with its inputs, or an absolute one if a
+    /// symbolic link would break the relative path.
     fn path_to(&self, name: &str) -> std::io::Result<String> {
         let (from, to) = (Path::new(&self.folder).canonicalize()?, Path::new(name).canonicalize()?);
         let shared = from.components().zip(to.components()).take_while(|(a, b)| a == b).count();
         let up = from.components().skip(shared).map(|_| Component::ParentDir);
         let relative: PathBuf = up.chain(to.components().skip(shared)).collect();
         let relative = portable(&relative.to_string_lossy());
-        let found = Path::new(&join(&format!("{}/x.ron", self.folder), &relative)).canonicalize();
-        Ok(if found.is_ok_and(|own| own == to) {
+        let resolved =
+            Path::new(&join(&format!("{}/x.ron", self.folder), &relative)).canonicalize();
+        Ok(if resolved.is_ok_and(|path| path == to) {
             relative
         } else {
             portable(&to.to_string_lossy())
@@ -93,55 +99,56 @@ impl Keeper {
         &self,
         file: &str,
         (text, signature): (&str, &str),
-        screen: &mut Screen,
-    ) -> Result<String, Exit> {
+        screen: &mut CliScreen,
+    ) -> Result<String, CliExit> {
         let name = format!("{}/{file}", self.folder);
         let path = Path::new(&name);
         let mut head = Vec::new();
         let read = std::fs::File::open(path)
-            .and_then(|own| own.take(signature.len() as u64).read_to_end(&mut head));
+            .and_then(|file| file.take(signature.len() as u64).read_to_end(&mut head));
         if path.symlink_metadata().is_ok() && (read.is_err() || head != signature.as_bytes()) {
             return Err(fail(
                 &localize!(screen.lang, Command::NotOurs, file = name),
-                Exit::Files,
+                CliExit::Io,
                 screen,
             ));
         }
         atomic_write::replace(path, text.as_bytes())
-            .map_err(|why| trouble(&name)(why).told(screen))?;
+            .map_err(|error| write_error(&name)(error).report(screen))?;
         Ok(name)
     }
 
     /// Errors: the exit code, after the reason was shown.
-    pub(super) fn keep(
+    pub(super) fn save(
         &mut self,
         answer: &QuestionAnswer,
         study: &Study,
-        screen: &mut Screen,
-    ) -> Result<Kept, Exit> {
-        let words = answer.args.iter().filter(|word| *word != "--selector");
-        let parts =
-            words.flat_map(|word| word.split(|letter: char| !letter.is_ascii_alphanumeric()));
+        screen: &mut CliScreen,
+    ) -> Result<SavedScenarios, CliExit> {
+        let args = answer.args.iter().filter(|arg| *arg != "--selector");
+        let parts = args.flat_map(|arg| arg.split(|ch: char| !ch.is_ascii_alphanumeric()));
         let mut base =
             parts.filter(|part| !part.is_empty()).collect::<Vec<_>>().join("-").to_lowercase();
-        base.truncate(STEM_MAX);
+        base.truncate(MAX_STEM_LENGTH);
         let mut stems =
             [base.clone()].into_iter().chain((2..).map(|number| format!("{base}-{number}")));
-        let stem = stems.find(|own| self.stems.insert(own.clone())).unwrap_or_default();
-        let mut write = |ending: &str, script: &ScenarioScript| {
+        let stem = stems.find(|stem| self.stems.insert(stem.clone())).unwrap_or_default();
+        let mut write = |suffix: &str, script: &ScenarioScript| {
             let path =
                 |name: &str| self.paths.get(name).cloned().unwrap_or_else(|| name.to_owned());
             self.write(
-                &format!("{stem}{ending}"),
+                &format!("{stem}{suffix}"),
                 (&script.to_ron(study.dump_names(), &path), SIGNATURE),
                 screen,
             )
         };
-        let mut kept =
-            Kept { scenario: Some(write(".ron", &answer.outcome.script)?), with_change: None };
+        let mut saved = SavedScenarios {
+            scenario: Some(write(".ron", &answer.outcome.script)?),
+            with_change: None,
+        };
         if let RemedyResult::Confirmed { outcome, .. } = &answer.remedy {
-            kept.with_change = Some(write(".fixed.ron", &outcome.script)?);
+            saved.with_change = Some(write(".fixed.ron", &outcome.script)?);
         }
-        Ok(kept)
+        Ok(saved)
     }
 }

@@ -4,40 +4,39 @@ use crate::api::Kind;
 use crate::ask::{
     AnswerAssumption, QuestionAnswer, RemedyResult, Study, format_duration, localize,
 };
-use crate::cli::exit_codes::Exit;
+use crate::cli::exit_codes::CliExit;
 use crate::kernel::Span;
 use crate::lab::Status;
 use crate::texts::Lang;
 use crate::texts::ask::{Changing, Labelling};
 use crate::texts::escaping::shell_word;
 
-use super::keep::Kept;
+use super::keep::SavedScenarios;
 use crate::cli::reports::junit;
 
-pub(super) struct Report {
+pub(super) struct AskReport {
     pub(super) lang: Lang,
     pub(super) dump: String,
     pub(super) nodes: usize,
     pub(super) pods: usize,
-    /// Each object with what is wrong with it.
+    /// The problems that the dump already has, as pairs of object and description.
     pub(super) already_broken: Vec<(String, String)>,
-    /// What the reader of the dump says.
+    /// The loader's remarks about the dump.
     pub(super) remarks: Vec<AnswerAssumption>,
-    pub(super) entries: Vec<Entry>,
+    pub(super) entries: Vec<AnswerEntry>,
     /// The questions that do not apply, each with the reason.
     pub(super) skipped: Vec<(&'static str, String)>,
 }
 
-pub(super) struct Entry {
+pub(super) struct AnswerEntry {
     pub(super) answer: QuestionAnswer,
-    pub(super) kept: Kept,
-    /// Whether it decides the exit code.
-    pub(super) counts: bool,
+    pub(super) saved: SavedScenarios,
+    pub(super) affects_exit_code: bool,
 }
 
-impl Report {
-    pub(super) fn new(dump: &str, study: &Study, lang: Lang) -> Report {
-        Report {
+impl AskReport {
+    pub(super) fn new(dump: &str, study: &Study, lang: Lang) -> AskReport {
+        AskReport {
             lang,
             dump: dump.to_owned(),
             nodes: study.count(Kind::Node),
@@ -59,46 +58,49 @@ impl Report {
         )
     }
 
-    /// The worst status; a report without any answer shows nothing.
+    /// The worst status. A report without answers is inconclusive.
     pub(super) fn status(&self) -> Status {
-        let counting = self.entries.iter().filter(|own| own.counts);
-        counting.map(|own| own.answer.outcome.status).max().unwrap_or(Status::Inconclusive)
+        let relevant = self.entries.iter().filter(|entry| entry.affects_exit_code);
+        relevant.map(|entry| entry.answer.outcome.status).max().unwrap_or(Status::Inconclusive)
     }
 
-    pub(super) fn exit(&self) -> Exit {
-        if self.entries.iter().any(|own| own.answer.outcome.found_a_bug) {
-            return Exit::Bug;
+    pub(super) fn exit_code(&self) -> CliExit {
+        if self.entries.iter().any(|entry| entry.answer.outcome.found_a_bug) {
+            return CliExit::Bug;
         }
-        let codes = [(Status::Passed, Exit::Fine), (Status::Inconclusive, Exit::Untold)];
+        let codes =
+            [(Status::Passed, CliExit::Success), (Status::Inconclusive, CliExit::Inconclusive)];
         codes
             .into_iter()
             .find(|(status, _)| *status == self.status())
-            .map_or(Exit::Failed, |own| own.1)
+            .map_or(CliExit::Failed, |entry| entry.1)
     }
 
-    /// The assumptions of all answers, each once; first those that an option changes.
+    /// The distinct assumptions of all answers. Those that an option can change come first.
     pub(super) fn assumptions(&self) -> Vec<AnswerAssumption> {
-        let mut all: Vec<AnswerAssumption> = Vec::new();
-        for own in self.entries.iter().flat_map(|own| &own.answer.assumptions).chain(&self.remarks)
+        let mut unique: Vec<AnswerAssumption> = Vec::new();
+        for assumption in
+            self.entries.iter().flat_map(|entry| &entry.answer.assumptions).chain(&self.remarks)
         {
-            if !all.contains(own) {
-                all.push(own.clone());
+            if !unique.contains(assumption) {
+                unique.push(assumption.clone());
             }
         }
-        let seeds = || self.entries.iter().map(|own| own.answer.seeds);
-        if let Some((least, most)) = seeds().min().zip(seeds().max()) {
-            let seeds = AnswerAssumption::seeds(least, most, self.lang);
-            all.retain(|own| own.flag != seeds.flag);
-            all.push(seeds);
+        let seeds = || self.entries.iter().map(|entry| entry.answer.seeds);
+        if let Some((min, max)) = seeds().min().zip(seeds().max()) {
+            let seeds = AnswerAssumption::seeds(min, max, self.lang);
+            unique.retain(|assumption| assumption.flag != seeds.flag);
+            unique.push(seeds);
         }
-        all.sort_by_key(|own| own.flag.is_none());
-        all
+        unique.sort_by_key(|assumption| assumption.flag.is_none());
+        unique
     }
 
-    pub(super) fn total(&self) -> String {
-        let count =
-            |status| self.entries.iter().filter(|own| own.answer.outcome.status == status).count();
-        let (yes, no, open) =
+    pub(super) fn format_totals(&self) -> String {
+        let count = |status| {
+            self.entries.iter().filter(|entry| entry.answer.outcome.status == status).count()
+        };
+        let (yes, no, inconclusive) =
             (count(Status::Passed), count(Status::Failed), count(Status::Inconclusive));
         localize!(
             self.lang,
@@ -106,15 +108,16 @@ impl Report {
             all = self.entries.len(),
             yes = yes,
             no = no,
-            open = open
+            open = inconclusive
         )
     }
 
-    /// A test case for each answer that counts.
+    /// Renders JUnit XML with a test case for each answer that affects the exit code.
     pub(super) fn junit(&self) -> String {
-        let case = |entry: &Entry| {
+        let case = |entry: &AnswerEntry| {
             let mut lines = vec![entry.verdict(self.lang)];
-            let parts = entry.findings(self.lang).into_iter().chain(entry.remarks(self.lang));
+            let parts =
+                entry.failure_details(self.lang).into_iter().chain(entry.remarks(self.lang));
             lines.extend(parts.map(|(label, text)| {
                 format!("{}: {}", localize!(self.lang, label), text.join("; "))
             }));
@@ -123,32 +126,35 @@ impl Report {
             );
             (entry.answer.args.join(" "), entry.answer.outcome.status, lines.join("\n"))
         };
-        let cases = self.entries.iter().filter(|own| own.counts).map(case).collect();
-        let assumed = (1..)
+        let cases = self.entries.iter().filter(|entry| entry.affects_exit_code).map(case).collect();
+        let properties = (1..)
             .zip(self.assumptions())
-            .map(|(number, own)| (format!("assumption.{number}"), own.text));
+            .map(|(number, assumption)| (format!("assumption.{number}"), assumption.text));
         let status = ("status".to_owned(), self.status().word().to_owned());
-        junit::of_cases(&self.dump, &[status].into_iter().chain(assumed).collect::<Vec<_>>(), cases)
+        junit::cases_report(
+            &self.dump,
+            &[status].into_iter().chain(properties).collect::<Vec<_>>(),
+            cases,
+        )
     }
 }
 
-/// A label with its lines.
-pub(super) type Part = (Labelling, Vec<String>);
+pub(super) type LabeledLines = (Labelling, Vec<String>);
 
-impl Entry {
-    /// `No. 2 workloads go down: …`
+impl AnswerEntry {
+    /// Formats a verdict such as `No. 2 workloads go down: …`.
     pub(super) fn verdict(&self, lang: Lang) -> String {
         let outcome = &self.answer.outcome;
-        let words = [(Status::Passed, Labelling::Yes), (Status::Inconclusive, Labelling::Open)];
-        let word = words
+        let labels = [(Status::Passed, Labelling::Yes), (Status::Inconclusive, Labelling::Open)];
+        let label = labels
             .into_iter()
-            .find(|own| own.0 == outcome.status)
-            .map_or(Labelling::No, |own| own.1);
-        format!("{} {}", localize!(lang, word), outcome.summary)
+            .find(|entry| entry.0 == outcome.status)
+            .map_or(Labelling::No, |entry| entry.1);
+        format!("{} {}", localize!(lang, label), outcome.summary)
     }
 
-    /// The first break, its cause, what is not simulated, and the change that helps.
-    pub(super) fn findings(&self, lang: Lang) -> Vec<Part> {
+    /// The first failure, its cause, the features that are not simulated, and the remedy.
+    pub(super) fn failure_details(&self, lang: Lang) -> Vec<LabeledLines> {
         let (outcome, mut parts) = (&self.answer.outcome, Vec::new());
         if let Some(first) = &outcome.first_failure {
             let when = match first.after < Span::secs(1) {
@@ -164,7 +170,7 @@ impl Entry {
             parts.push((Labelling::Cause, vec![first.cause.clone()]));
         }
         parts.push((Labelling::NotSimulated, outcome.caveats.clone()));
-        let help = match &self.answer.remedy {
+        let remedy = match &self.answer.remedy {
             RemedyResult::NotNeeded => Vec::new(),
             RemedyResult::NotTried => {
                 vec![localize!(lang, Changing::NotTried, question = self.answer.args.join(" "))]
@@ -173,31 +179,31 @@ impl Entry {
             RemedyResult::NoneFound { trials } => {
                 vec![localize!(lang, Changing::NoneFound, count = trials)]
             }
-            RemedyResult::Confirmed { changes, outcome, with_fewer_nodes: with_less, .. } => {
+            RemedyResult::Confirmed { changes, outcome, with_fewer_nodes, .. } => {
                 let confirmed = localize!(lang, Changing::Confirmed, summary = outcome.summary);
                 changes
                     .iter()
                     .map(|(_, text)| text.clone())
                     .chain([confirmed])
-                    .chain(with_less.clone())
+                    .chain(with_fewer_nodes.clone())
                     .collect()
             }
         };
-        parts.push((Labelling::Change, help));
+        parts.push((Labelling::Change, remedy));
         parts.retain(|(_, lines)| lines.iter().any(|line| !line.is_empty()));
         parts
     }
 
-    /// What chance changes, the notes, and the commands that open the kept scenarios.
-    pub(super) fn remarks(&self, lang: Lang) -> Vec<Part> {
+    /// The variation between seeds, the notes, and the commands that open the saved scenarios.
+    pub(super) fn remarks(&self, lang: Lang) -> Vec<LabeledLines> {
         let open = |file: &Option<String>| {
             file.iter().map(|name| format!("prova dashboard {}", shell_word(name))).collect()
         };
-        let mut parts: Vec<Part> = vec![
+        let mut parts: Vec<LabeledLines> = vec![
             (Labelling::Chance, self.answer.describe_seed_variation(lang).into_iter().collect()),
             (Labelling::Note, self.answer.outcome.notes.clone()),
-            (Labelling::Scenario, open(&self.kept.scenario)),
-            (Labelling::WithChange, open(&self.kept.with_change)),
+            (Labelling::Scenario, open(&self.saved.scenario)),
+            (Labelling::WithChange, open(&self.saved.with_change)),
         ];
         parts.retain(|(_, lines)| !lines.is_empty());
         parts

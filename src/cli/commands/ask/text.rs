@@ -3,38 +3,38 @@
 use unicode_width::UnicodeWidthStr as _;
 
 use crate::ask::{AnswerAssumption, WorkloadImpact, WorkloadResult, localize};
-use crate::cli::output::console::{Paint, Screen};
+use crate::cli::output::console::{CliScreen, Paint};
 use crate::lab::Status;
 use crate::texts::Key as _;
 use crate::texts::ask::Labelling;
 
-use super::report::{Entry, Part, Report};
+use super::report::{AnswerEntry, AskReport, LabeledLines};
 
-/// So many lines of a list are shown without `-v`.
-const ROWS_MAX: usize = 10;
-/// The width of the labels.
-const LABEL: usize = 15;
+/// The number of list rows shown without `-v`.
+const MAX_ROWS: usize = 10;
+const LABEL_WIDTH: usize = 15;
 
-/// The first of many, and a line about the rest.
-pub(super) fn first<'t, T>(
-    all: &'t [T],
+/// Returns the rows to show, and a line that counts the omitted ones.
+pub(super) fn truncate_rows<'t, T>(
+    rows: &'t [T],
     is_verbose: bool,
-    report: &Report,
+    report: &AskReport,
 ) -> (&'t [T], Option<String>) {
-    let (shown, rest) = all.split_at(if is_verbose { all.len() } else { all.len().min(ROWS_MAX) });
+    let (shown, rest) =
+        rows.split_at(if is_verbose { rows.len() } else { rows.len().min(MAX_ROWS) });
     (
         shown,
         (!rest.is_empty()).then(|| localize!(report.lang, Labelling::MoreRows, count = rest.len())),
     )
 }
 
-pub(super) fn sign(status: Status) -> (&'static str, Paint) {
-    let signs =
+pub(super) fn status_icon(status: Status) -> (&'static str, Paint) {
+    let icons =
         [(Status::Passed, ("✔", Paint::Good)), (Status::Inconclusive, ("?", Paint::Warning))];
-    signs.into_iter().find(|own| own.0 == status).map_or(("✖", Paint::Bad), |own| own.1)
+    icons.into_iter().find(|entry| entry.0 == status).map_or(("✖", Paint::Bad), |entry| entry.1)
 }
 
-pub(super) fn sign_of_row(row: &WorkloadResult) -> (&'static str, Paint) {
+pub(super) fn row_icon(row: &WorkloadResult) -> (&'static str, Paint) {
     match row.state {
         WorkloadImpact::Down | WorkloadImpact::Interrupted => ("✖", Paint::Bad),
         WorkloadImpact::Degraded | WorkloadImpact::Preempted => ("▲", Paint::Warning),
@@ -42,65 +42,65 @@ pub(super) fn sign_of_row(row: &WorkloadResult) -> (&'static str, Paint) {
     }
 }
 
-/// A sign and a space, unless the output is plain: the words say the same.
-fn lead((sign, paint): (&str, Paint), screen: &Screen) -> String {
-    if screen.look.plain { String::new() } else { format!("{} ", screen.painted(sign, paint)) }
+/// An icon and a space. Plain output omits it, since the text has the same information.
+fn icon_prefix((icon, paint): (&str, Paint), screen: &CliScreen) -> String {
+    if screen.options.plain { String::new() } else { format!("{} ", screen.styled(icon, paint)) }
 }
 
-/// A name from the dump cannot begin a line of its own.
+/// Replaces line breaks and tabs, so that a name from the dump cannot start a new line.
 pub(super) fn one_line(text: &str) -> String {
     text.replace(['\n', '\t'], " ")
 }
 
-fn print_item(head: &str, text: &str, screen: &mut Screen) {
-    screen.wrapped(head, &one_line(text), Paint::Plain, 4);
+fn print_item(head: &str, text: &str, screen: &mut CliScreen) {
+    screen.write_wrapped(head, &one_line(text), Paint::Plain, 4);
 }
 
-/// Prints what is known of the dump.
-fn print_opening(report: &Report, screen: &mut Screen) {
-    if !screen.look.quiet {
-        screen.line(&screen.painted(&one_line(&report.title()), Paint::Bold));
+/// Prints the dump's summary and existing problems.
+fn print_header(report: &AskReport, screen: &mut CliScreen) {
+    if !screen.options.quiet {
+        screen.line(&screen.styled(&one_line(&report.title()), Paint::Bold));
         print_already_broken(report, screen);
     }
 }
 
-/// Prints the answers from this number on.
-pub(super) fn print_answers(report: &Report, from: usize, screen: &mut Screen) {
+/// Prints the answers starting at index `from`.
+pub(super) fn print_answers(report: &AskReport, from: usize, screen: &mut CliScreen) {
     if from == 0 {
-        print_opening(report, screen);
+        print_header(report, screen);
     }
     let mut follows_brief = false;
     for entry in report.entries.iter().skip(from) {
-        let is_brief = screen.look.quiet || entry.answer.is_brief && !screen.look.verbose;
-        if !(screen.look.quiet || is_brief && follows_brief) {
+        let is_brief = screen.options.quiet || entry.answer.is_brief && !screen.options.verbose;
+        if !(screen.options.quiet || is_brief && follows_brief) {
             screen.line("");
         }
         follows_brief = is_brief;
-        let lead = lead(sign(entry.answer.outcome.status), screen);
+        let prefix = icon_prefix(status_icon(entry.answer.outcome.status), screen);
         let (title, verdict) =
             (one_line(&entry.answer.title), one_line(&entry.verdict(report.lang)));
         if is_brief {
-            screen.wrapped(&lead, &format!("{title} {verdict}"), Paint::Plain, 2);
+            screen.write_wrapped(&prefix, &format!("{title} {verdict}"), Paint::Plain, 2);
         } else {
-            screen.wrapped(&lead, &title, Paint::Bold, 2);
-            screen.wrapped("  ", &verdict, Paint::Plain, 2);
+            screen.write_wrapped(&prefix, &title, Paint::Bold, 2);
+            screen.write_wrapped("  ", &verdict, Paint::Plain, 2);
             print_details(report, entry, screen);
         }
     }
     screen.flush();
 }
 
-fn print_already_broken(report: &Report, screen: &mut Screen) {
-    let (shown, more) = first(&report.already_broken, screen.look.verbose, report);
+fn print_already_broken(report: &AskReport, screen: &mut CliScreen) {
+    let (shown, more) = truncate_rows(&report.already_broken, screen.options.verbose, report);
     if !shown.is_empty() {
         screen.line(&format!(
             "\n{}",
-            screen.painted(Labelling::AlreadyBroken.text(report.lang), Paint::Bold)
+            screen.styled(Labelling::AlreadyBroken.text(report.lang), Paint::Bold)
         ));
     }
     for (object, text) in shown {
         print_item(
-            &format!("  {}", lead(("▲", Paint::Warning), screen)),
+            &format!("  {}", icon_prefix(("▲", Paint::Warning), screen)),
             &format!("{object}: {text}"),
             screen,
         );
@@ -108,58 +108,58 @@ fn print_already_broken(report: &Report, screen: &mut Screen) {
     more.iter().for_each(|line| screen.line(&format!("  {line}")));
 }
 
-fn print_details(report: &Report, entry: &Entry, screen: &mut Screen) {
-    let print = |parts: Vec<Part>, screen: &mut Screen| {
+fn print_details(report: &AskReport, entry: &AnswerEntry, screen: &mut CliScreen) {
+    let print = |parts: Vec<LabeledLines>, screen: &mut CliScreen| {
         for (label, lines) in parts {
             let mut label = label.text(report.lang);
             for line in lines {
-                let pad = " ".repeat(LABEL.saturating_sub(label.width()));
-                let head = format!("  {}{pad}", screen.painted(label, Paint::Dim));
-                screen.wrapped(&head, &one_line(&line), Paint::Plain, LABEL + 2);
+                let pad = " ".repeat(LABEL_WIDTH.saturating_sub(label.width()));
+                let head = format!("  {}{pad}", screen.styled(label, Paint::Dim));
+                screen.write_wrapped(&head, &one_line(&line), Paint::Plain, LABEL_WIDTH + 2);
                 label = "";
             }
         }
     };
-    print(entry.findings(report.lang), screen);
-    let (rows, more) = first(&entry.answer.outcome.rows, screen.look.verbose, report);
+    print(entry.failure_details(report.lang), screen);
+    let (rows, more) = truncate_rows(&entry.answer.outcome.rows, screen.options.verbose, report);
     for row in rows {
-        let head = format!("  {}", lead(sign_of_row(row), screen));
+        let head = format!("  {}", icon_prefix(row_icon(row), screen));
         print_item(&head, &format!("{}: {}", row.object, row.text), screen);
     }
     more.iter().for_each(|line| screen.line(&format!("  {line}")));
     print(entry.remarks(report.lang), screen);
 }
 
-pub(super) fn with_flag(assumed: &AnswerAssumption, text: &str, mark: &str) -> String {
-    assumed.flag.map_or_else(|| text.to_owned(), |flag| format!("{text} ({mark}{flag}{mark})"))
+pub(super) fn with_flag(assumption: &AnswerAssumption, text: &str, mark: &str) -> String {
+    assumption.flag.map_or_else(|| text.to_owned(), |flag| format!("{text} ({mark}{flag}{mark})"))
 }
 
-/// Prints what follows the last answer.
-pub(super) fn print_closing(report: &Report, screen: &mut Screen) {
+/// Prints the skipped questions, the assumptions and the totals.
+pub(super) fn print_footer(report: &AskReport, screen: &mut CliScreen) {
     let lang = report.lang;
-    if screen.look.quiet {
+    if screen.options.quiet {
         return;
     }
-    for (question, why) in &report.skipped {
+    for (question, reason) in &report.skipped {
         screen.line("");
-        screen.wrapped(
+        screen.write_wrapped(
             "",
-            &localize!(lang, Labelling::Skipped, question = question, why = why),
+            &localize!(lang, Labelling::Skipped, question = question, why = reason),
             Paint::Dim,
             0,
         );
     }
-    screen.line(&format!("\n{}", screen.painted(Labelling::Assumptions.text(lang), Paint::Bold)));
-    let bullet = if screen.look.plain { "  " } else { "  · " };
-    for own in report.assumptions() {
-        print_item(bullet, &with_flag(&own, &own.text, ""), screen);
+    screen.line(&format!("\n{}", screen.styled(Labelling::Assumptions.text(lang), Paint::Bold)));
+    let bullet = if screen.options.plain { "  " } else { "  · " };
+    for assumption in report.assumptions() {
+        print_item(bullet, &with_flag(&assumption, &assumption.text, ""), screen);
     }
     if report.entries.len() > 1 {
-        screen.line(&format!("\n{}", screen.painted(&report.total(), Paint::Bold)));
+        screen.line(&format!("\n{}", screen.styled(&report.format_totals(), Paint::Bold)));
     }
     if report.status() != Status::Passed
-        && report.entries.iter().all(|own| own.kept.scenario.is_none())
+        && report.entries.iter().all(|entry| entry.saved.scenario.is_none())
     {
-        screen.talk(Labelling::KeepHint.text(lang));
+        screen.info(Labelling::KeepHint.text(lang));
     }
 }

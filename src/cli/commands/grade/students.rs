@@ -18,7 +18,7 @@ use crate::texts::{Key as _, Lang};
 use crate::cli::exercises::grade_workspace;
 
 /// Unpacked archives add a folder or two around a student's work.
-const DEPTH_MAX: usize = 3;
+const MAX_DEPTH: usize = 3;
 
 /// The longest that one exercise may take.
 const TIME_LIMIT: Duration = Duration::from_secs(600);
@@ -31,7 +31,7 @@ pub(super) struct Student {
 }
 
 impl Student {
-    pub(super) fn has_begun(&self, id: &str) -> bool {
+    pub(super) fn has_started(&self, id: &str) -> bool {
         self.workspace.as_ref().is_some_and(|folder| folder.join(DESK).join(id).is_dir())
     }
 }
@@ -40,52 +40,52 @@ impl Student {
 pub(super) fn find(folder: &Path) -> io::Result<Vec<Student>> {
     let student = |path: PathBuf| Student {
         name: path.file_name().unwrap_or_default().to_string_lossy().into_owned(),
-        workspace: workspace(&path, DEPTH_MAX),
+        workspace: find_workspace(&path, MAX_DEPTH),
     };
     Ok(subfolders(folder)?.into_iter().map(student).collect())
 }
 
-/// Without hidden folders, and without the one that macOS adds to archives.
+/// Lists the subdirectories, except hidden ones and the one that macOS adds to archives.
 fn subfolders(folder: &Path) -> io::Result<Vec<PathBuf>> {
-    let mut found = Vec::new();
+    let mut folders = Vec::new();
     for entry in std::fs::read_dir(folder)? {
         let entry = entry?;
         let name = entry.file_name();
         if entry.path().is_dir() && name != "__MACOSX" && !name.to_string_lossy().starts_with('.') {
-            found.push(entry.path());
+            folders.push(entry.path());
         }
     }
-    found.sort();
-    Ok(found)
+    folders.sort();
+    Ok(folders)
 }
 
-fn workspace(folder: &Path, depth: usize) -> Option<PathBuf> {
+fn find_workspace(folder: &Path, depth: usize) -> Option<PathBuf> {
     if folder.join(DESK).is_dir() {
         return Some(folder.to_owned());
     }
     let depth = depth.checked_sub(1)?;
-    subfolders(folder).ok()?.iter().find_map(|below| workspace(below, depth))
+    subfolders(folder).ok()?.iter().find_map(|child| find_workspace(child, depth))
 }
 
-/// Runs `prova learn ID --once --json` in a student's folder. Each grade has a process of its own, so
-/// that no file of one student can end or stall the grading of the others.
-pub(super) struct Grader {
+/// Runs `prova learn ID --once --json` in a student's directory. Each grade gets its own process, so that one
+/// student's files cannot crash or stall the grading of others.
+pub(super) struct SubprocessGrader {
     pub(super) class: Option<String>,
     pub(super) course: Option<String>,
     pub(super) runs_programs: bool,
     pub(super) lang: Lang,
 }
 
-impl Grader {
+impl SubprocessGrader {
     pub(super) fn grade(&self, student: &Student, exercise: &Exercise) -> Value {
-        let not_graded = |why: &str| json!({"result": "not-graded", "why": why});
+        let not_graded = |reason: &str| json!({"result": "not-graded", "why": reason});
         let mut grade = match &student.workspace {
-            Some(folder) if student.has_begun(&exercise.id) => {
+            Some(folder) if student.has_started(&exercise.id) => {
                 if exercise.program.is_some() && !self.runs_programs {
                     not_graded(Grading::NotRun.text(self.lang))
                 } else {
                     self.run(folder, &exercise.id)
-                        .unwrap_or_else(|why| not_graded(&why.to_string()))
+                        .unwrap_or_else(|error| not_graded(&error.to_string()))
                 }
             }
             Some(_) | None => json!({"result": "missing"}),
@@ -113,9 +113,10 @@ impl Grader {
         };
         child.wait()?;
         let text = String::from_utf8_lossy(&bytes?).into_owned();
-        let report = text.lines().next_back().and_then(|it| serde_json::from_str::<Value>(it).ok());
+        let report =
+            text.lines().next_back().and_then(|line| serde_json::from_str::<Value>(line).ok());
         let grades = report.as_ref().and_then(|report| report["exercises"].as_array());
-        let grade = grades.and_then(|all| all.iter().find(|grade| grade["id"] == id));
+        let grade = grades.and_then(|grades| grades.iter().find(|grade| grade["id"] == id));
         grade.cloned().ok_or_else(|| io::Error::other(text.trim().to_owned()))
     }
 
@@ -124,7 +125,7 @@ impl Grader {
         let lang = if self.lang == Lang::En { "en" } else { "tr" };
         command.args(["learn", id, "--once", "--json", "--lang", lang]);
         command.current_dir(folder).stdin(Stdio::null());
-        command.envs(self.class.iter().map(|word| (grade_workspace::CLASS, word)));
+        command.envs(self.class.iter().map(|class| (grade_workspace::CLASS_ENV_VAR, class)));
         if let Some(course) = &self.course {
             command.arg("--course").arg(std::path::absolute(course)?);
         }

@@ -8,35 +8,39 @@ use crate::texts::escaping::shell_word;
 use crate::texts::storm::{Storms, Written};
 use crate::texts::{Key as _, Lang};
 
-use super::Description;
+use super::StormParameters;
 use crate::cli::number_format;
-use crate::cli::output::console::{Paint, Screen};
-use crate::cli::shards::Job;
+use crate::cli::output::console::{CliScreen, Paint};
+use crate::cli::shards::ShardedJob;
 
 /// The runs up to and including the first violation.
-pub(super) struct Summary<'j> {
-    job: &'j Job<Description>,
+pub(super) struct StormSummary<'j> {
+    job: &'j ShardedJob<StormParameters>,
     runs: u64,
     faults: u64,
     /// The runs in which a fault outside the fault model broke a property.
     excused: u64,
     virtual_ms: u64,
-    /// Each with the number of runs that reached it.
+    /// Each situation with the number of runs that reached it.
     situations: Vec<(&'static Situation, u64)>,
     pub(super) violating_seed: Option<u64>,
 }
 
-/// A violation, shrunk and written.
-pub(super) struct Found {
+/// A minimized violation and the file that it was saved to.
+pub(super) struct ShrunkViolation {
     pub(super) seed: u64,
     pub(super) example: Counterexample,
     pub(super) file: String,
 }
 
-impl<'j> Summary<'j> {
-    pub(super) fn of(job: &'j Job<Description>, storm: &Storm, all: Vec<Option<Played>>) -> Self {
-        let situations = storm.kind.situations.iter().map(|own| (own, 0)).collect();
-        let mut summary = Summary {
+impl<'j> StormSummary<'j> {
+    pub(super) fn new(
+        job: &'j ShardedJob<StormParameters>,
+        storm: &Storm,
+        results: Vec<Option<Played>>,
+    ) -> Self {
+        let situations = storm.kind.situations.iter().map(|situation| (situation, 0)).collect();
+        let mut summary = StormSummary {
             job,
             runs: 0,
             faults: 0,
@@ -45,15 +49,16 @@ impl<'j> Summary<'j> {
             situations,
             violating_seed: None,
         };
-        for (seed, played) in job.seeds.clone().zip(all.into_iter().map_while(|own| own)) {
+        for (seed, result) in job.seeds.clone().zip(results.into_iter().map_while(|result| result))
+        {
             summary.runs += 1;
-            summary.excused += u64::from(played.is_excused);
-            summary.faults = summary.faults.saturating_add(played.faults);
-            summary.virtual_ms = summary.virtual_ms.saturating_add(played.virtual_ms);
+            summary.excused += u64::from(result.is_excused);
+            summary.faults = summary.faults.saturating_add(result.faults);
+            summary.virtual_ms = summary.virtual_ms.saturating_add(result.virtual_ms);
             for (situation, runs) in &mut summary.situations {
-                *runs += u64::from(played.situations.iter().any(|own| own == situation.name));
+                *runs += u64::from(result.situations.iter().any(|name| name == situation.name));
             }
-            if played.violation.is_some() {
+            if result.violation.is_some() {
                 summary.violating_seed = Some(seed);
                 break;
             }
@@ -61,22 +66,24 @@ impl<'j> Summary<'j> {
         summary
     }
 
-    pub(super) fn print(&self, found: Option<&Found>, screen: &mut Screen) {
-        if !screen.look.quiet {
-            self.print_head(screen);
+    pub(super) fn print(&self, violation: Option<&ShrunkViolation>, screen: &mut CliScreen) {
+        if !screen.options.quiet {
+            self.print_header(screen);
             self.print_situations(screen);
             screen.line("");
         }
-        match found {
-            Some(found) => found.print(screen),
-            None => {
-                screen.line(&format!("{} {}", screen.mark(true), Storms::Clean.text(screen.lang)))
-            }
+        match violation {
+            Some(violation) => violation.print(screen),
+            None => screen.line(&format!(
+                "{} {}",
+                screen.status_mark(true),
+                Storms::Clean.text(screen.lang)
+            )),
         }
     }
 
-    fn print_head(&self, screen: &mut Screen) {
-        let (lang, Job { seeds, description, .. }) = (screen.lang, self.job);
+    fn print_header(&self, screen: &mut CliScreen) {
+        let (lang, ShardedJob { seeds, description, .. }) = (screen.lang, self.job);
         let args = [
             ("kind", description.kind.clone()),
             ("first", seeds.start().to_string()),
@@ -87,7 +94,7 @@ impl<'j> Summary<'j> {
             ("faults", number_format::count(lang, self.faults)),
             ("seconds", number_format::count(lang, self.virtual_ms / 1_000)),
         ];
-        screen.line(&screen.painted(&Storms::Title.fill(lang, &args), Paint::Bold));
+        screen.line(&screen.styled(&Storms::Title.fill(lang, &args), Paint::Bold));
         if !description.bugs.is_empty() {
             screen.line(&Storms::Bugs.fill(lang, &args));
         }
@@ -98,17 +105,18 @@ impl<'j> Summary<'j> {
         }
     }
 
-    fn print_situations(&self, screen: &mut Screen) {
+    fn print_situations(&self, screen: &mut CliScreen) {
         let lang = screen.lang;
         let (reached, missed): (Vec<_>, Vec<_>) =
             self.situations.iter().copied().partition(|(_, runs)| *runs > 0);
         let args =
             [("reached", reached.len().to_string()), ("all", self.situations.len().to_string())];
-        let width = self.situations.iter().map(|(own, _)| own.name.len()).max().unwrap_or(0);
+        let width =
+            self.situations.iter().map(|(situation, _)| situation.name.len()).max().unwrap_or(0);
         for (title, rows) in [(Storms::Reached, reached), (Storms::NotReached, missed)] {
             if !rows.is_empty() {
                 screen.line("");
-                screen.line(&screen.painted(&title.fill(lang, &args), Paint::Bold));
+                screen.line(&screen.styled(&title.fill(lang, &args), Paint::Bold));
             }
             for (Situation { name, text, .. }, runs) in rows {
                 let runs = number_format::count(lang, runs);
@@ -117,9 +125,10 @@ impl<'j> Summary<'j> {
         }
     }
 
-    pub(super) fn to_json(&self, found: Option<&Found>, lang: Lang) -> Value {
-        let Job { seeds, description, .. } = self.job;
-        let situation = |(own, runs): &(&Situation, u64)| json!({"name": own.name, "runs": runs});
+    pub(super) fn to_json(&self, violation: Option<&ShrunkViolation>, lang: Lang) -> Value {
+        let ShardedJob { seeds, description, .. } = self.job;
+        let situation =
+            |(situation, runs): &(&Situation, u64)| json!({"name": situation.name, "runs": runs});
         json!({
             "schema": "prova.storm/1",
             "kind": description.kind,
@@ -127,58 +136,59 @@ impl<'j> Summary<'j> {
             "last_seed": seeds.end(),
             "time_ms": description.time_ms,
             "bugs": description.bugs,
-            "status": if found.is_some() { "failed" } else { "passed" },
+            "status": if violation.is_some() { "failed" } else { "passed" },
             "runs": self.runs,
             "excused_runs": self.excused,
             "faults": self.faults,
             "virtual_ms": self.virtual_ms,
             "situations": self.situations.iter().map(situation).collect::<Vec<_>>(),
-            "violation": found.map(|found| found.to_json(lang)),
+            "violation": violation.map(|violation| violation.to_json(lang)),
         })
     }
 }
 
-impl Found {
-    /// The commands that play the scenario, and that open it at the violation.
+impl ShrunkViolation {
+    /// The commands that run the scenario and that open it at the violation.
     fn commands(&self, lang: Lang) -> [String; 2] {
         let (file, bookmark) = (shell_word(&self.file), Written::Bookmark.text(lang));
         [format!("prova run {file}"), format!("prova dashboard {file} --at {bookmark}")]
     }
 
-    fn print(&self, screen: &mut Screen) {
-        let (lang, Counterexample { drawn, plan, violation, .. }) = (screen.lang, &self.example);
+    fn print(&self, screen: &mut CliScreen) {
+        let (lang, Counterexample { drawn: original, plan, violation, .. }) =
+            (screen.lang, &self.example);
         let args = [
             ("seed", self.seed.to_string()),
             ("property", violation.property.clone()),
-            ("before", drawn.step_count().to_string()),
+            ("before", original.step_count().to_string()),
             ("after", plan.step_count().to_string()),
-            ("faults_before", drawn.fault_count().to_string()),
+            ("faults_before", original.fault_count().to_string()),
             ("faults_after", plan.fault_count().to_string()),
             ("at", number_format::moment(lang, SimTime::from_nanos(violation.at_ns))),
             ("seen", violation.seen_in(lang).to_owned()),
         ];
-        let title = screen.painted(&Storms::Violated.fill(lang, &args), Paint::Bad);
-        screen.line(&format!("{} {title}", screen.mark(false)));
+        let title = screen.styled(&Storms::Violated.fill(lang, &args), Paint::Bad);
+        screen.line(&format!("{} {title}", screen.status_mark(false)));
         screen.line(&format!("  {}", Storms::Shrunk.fill(lang, &args)));
         for step in plan.written_steps() {
             screen.line(&format!("    {step}"));
         }
-        screen.wrapped("  ", &Storms::Seen.fill(lang, &args), Paint::Plain, 4);
+        screen.write_wrapped("  ", &Storms::Seen.fill(lang, &args), Paint::Plain, 4);
         for (key, command) in [Storms::Repeat, Storms::Look].into_iter().zip(self.commands(lang)) {
             screen.line(&format!("  {}", key.fill(lang, &[("command", command)])));
         }
     }
 
     fn to_json(&self, lang: Lang) -> Value {
-        let Counterexample { drawn, plan, violation, trials } = &self.example;
+        let Counterexample { drawn: original, plan, violation, trials } = &self.example;
         let [run, dashboard] = self.commands(lang);
         json!({
             "seed": self.seed,
             "property": violation.property,
             "at_ns": violation.at_ns,
             "seen": violation.seen,
-            "drawn_steps": drawn.step_count(),
-            "drawn_faults": drawn.fault_count(),
+            "drawn_steps": original.step_count(),
+            "drawn_faults": original.fault_count(),
             "steps": plan.written_steps().collect::<Vec<_>>(),
             "faults": plan.fault_count(),
             "trials": trials,

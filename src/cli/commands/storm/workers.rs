@@ -1,4 +1,4 @@
-//! Plays the seeds of a storm on several threads, with a progress bar.
+//! Runs the seeds of a storm on several threads, with a progress bar.
 
 #![expect(clippy::disallowed_types, reason = "the threads share a queue of seeds, never a run")]
 
@@ -15,95 +15,100 @@ use crate::texts::storm::Storms;
 use crate::texts::sweep_panics::Panics;
 use crate::texts::{Key as _, Lang};
 
-use super::Description;
-use crate::cli::output::console::Screen;
+use super::StormParameters;
+use crate::cli::output::console::CliScreen;
 
 /// More threads per core would only cost memory.
-const PER_CORE_MAX: usize = 4;
+const MAX_THREADS_PER_CORE: usize = 4;
 
 thread_local! {
-    /// The seed that this thread plays or shrinks, with its command. Only a panic reads it.
+    /// The seed that this thread is running or shrinking, with its command. Only the panic hook reads it.
     static RUNNING: RefCell<Option<(u64, String)>> = const { RefCell::new(None) };
 }
 
-/// The seed of the panicking thread and its command; none outside a storm.
-pub(in crate::cli) fn how_to_repeat(lang: Lang) -> Option<String> {
+/// Describes how to reproduce the panicking thread's run. Returns `None` outside a storm.
+pub(in crate::cli) fn reproduction_hint(lang: Lang) -> Option<String> {
     let (seed, command) = RUNNING.take()?;
     Some(Panics::InSeed.fill(lang, &[("seed", seed.to_string()), ("command", command)]))
 }
 
-fn as_seed<R>(seed: u64, command: String, work: impl FnOnce() -> R) -> R {
+fn with_current_seed<R>(seed: u64, command: String, work: impl FnOnce() -> R) -> R {
     RUNNING.set(Some((seed, command)));
     let result = work();
     RUNNING.set(None);
     result
 }
 
-/// What the threads share.
-struct Queue {
+/// The state that the worker threads share.
+struct SeedQueue {
     seeds: RangeInclusive<u64>,
     results: BTreeMap<u64, Played>,
     reached: BTreeSet<String>,
     is_stopped: bool,
 }
 
-/// One result per seed, and none after the first violation.
+/// Returns one result per seed, with `None` after the first violation.
 ///
-/// Invariant: seeds are handed out in order, so all below a violation are played, whatever the threads.
+/// Invariant: seeds are handed out in order, so every seed below a violation is run, for any number of
+/// threads.
 ///
-/// Errors: why no thread could be started.
-pub(super) fn play(
+/// Errors: the thread pool could not be started.
+pub(super) fn run_seeds(
     storm: &Storm,
-    description: &Description,
+    description: &StormParameters,
     (seeds, threads): (RangeInclusive<u64>, Option<u64>),
-    screen: &Screen,
+    screen: &CliScreen,
 ) -> Result<Vec<Option<Played>>, String> {
-    let bar = bar(Some(seeds.end() - seeds.start() + 1), Storms::Progress, screen);
+    let bar = progress_bar(Some(seeds.end() - seeds.start() + 1), Storms::Progress, screen);
     let show =
         |reached: usize| bar.set_message(format!("{reached}/{}", storm.kind.situations.len()));
     show(0);
     let (results, reached) = (BTreeMap::new(), BTreeSet::new());
-    let queue = Mutex::new(Queue { seeds: seeds.clone(), results, reached, is_stopped: false });
+    let queue = Mutex::new(SeedQueue { seeds: seeds.clone(), results, reached, is_stopped: false });
     let lock = || queue.lock().unwrap_or_else(PoisonError::into_inner);
     let next = || Some(lock()).filter(|queue| !queue.is_stopped)?.seeds.next();
     let cores = std::thread::available_parallelism().map_or(1, usize::from);
     let threads = usize::try_from(threads.unwrap_or(0)).unwrap_or(usize::MAX);
-    let pool = rayon::ThreadPoolBuilder::new().num_threads(threads.min(cores * PER_CORE_MAX));
-    pool.build().map_err(|why| why.to_string())?.broadcast(|_| {
+    let pool =
+        rayon::ThreadPoolBuilder::new().num_threads(threads.min(cores * MAX_THREADS_PER_CORE));
+    pool.build().map_err(|error| error.to_string())?.broadcast(|_| {
         while let Some(seed) = next() {
-            let played = as_seed(seed, description.command(seed, 1), || storm.play(seed));
+            let result = with_current_seed(seed, description.command(seed, 1), || storm.play(seed));
             let mut queue = lock();
-            queue.is_stopped |= played.violation.is_some();
-            queue.reached.extend(played.situations.iter().cloned());
-            queue.results.insert(seed, played);
+            queue.is_stopped |= result.violation.is_some();
+            queue.reached.extend(result.situations.iter().cloned());
+            queue.results.insert(seed, result);
             show(queue.reached.len());
             bar.inc(1);
         }
     });
     bar.finish_and_clear();
     let mut results = std::mem::take(&mut lock().results);
-    let first = results.iter().find(|(_, own)| own.violation.is_some()).map(|(seed, _)| *seed);
-    let counts = |seed: u64| first.is_none_or(|first| seed <= first);
-    Ok(seeds.map(|seed| results.remove(&seed).filter(|_| counts(seed))).collect())
+    let first =
+        results.iter().find(|(_, result)| result.violation.is_some()).map(|(seed, _)| *seed);
+    let is_included = |seed: u64| first.is_none_or(|first| seed <= first);
+    Ok(seeds.map(|seed| results.remove(&seed).filter(|_| is_included(seed))).collect())
 }
 
 pub(super) fn shrink(
     storm: &Storm,
     (seed, command): (u64, &str),
-    screen: &Screen,
+    screen: &CliScreen,
 ) -> Option<Counterexample> {
-    let bar = bar(None, Storms::Shrinking, screen);
+    let bar = progress_bar(None, Storms::Shrinking, screen);
     let progress = |steps: usize| {
         bar.set_message(steps.to_string());
         bar.inc(1);
     };
-    let example = as_seed(seed, command.to_owned(), || storm::shrink(storm, seed, &progress));
+    let example =
+        with_current_seed(seed, command.to_owned(), || storm::shrink(storm, seed, &progress));
     bar.finish_and_clear();
     example
 }
 
-fn bar(length: Option<u64>, template: Storms, screen: &Screen) -> ProgressBar {
-    let is_shown = std::io::stderr().is_terminal() && !screen.look.quiet && !screen.look.plain;
+fn progress_bar(length: Option<u64>, template: Storms, screen: &CliScreen) -> ProgressBar {
+    let is_shown =
+        std::io::stderr().is_terminal() && !screen.options.quiet && !screen.options.plain;
     let target = if is_shown { ProgressDrawTarget::stderr() } else { ProgressDrawTarget::hidden() };
     let bar = ProgressBar::with_draw_target(length, target);
     if let Ok(style) = ProgressStyle::with_template(template.text(screen.lang)) {
@@ -117,10 +122,10 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_thread_knows_its_seed_only_while_it_plays() {
-        let inside = as_seed(7, "prova storm".to_owned(), || how_to_repeat(Lang::En));
-        assert!(inside.is_some_and(|text| text.ends_with("seed 7; to repeat it:\n  prova storm")));
-        as_seed(8, String::new(), || ());
-        assert_eq!(how_to_repeat(Lang::En), None);
+    fn current_seed_is_set_only_during_a_run() {
+        let hint = with_current_seed(7, "prova storm".to_owned(), || reproduction_hint(Lang::En));
+        assert!(hint.is_some_and(|text| text.ends_with("seed 7; to repeat it:\n  prova storm")));
+        with_current_seed(8, String::new(), || ());
+        assert_eq!(reproduction_hint(Lang::En), None);
     }
 }

@@ -6,82 +6,84 @@ use crate::lab::{Distribution, Measure, quantiles};
 use crate::texts::verdict::Verdict;
 use crate::texts::{Key as _, Lang};
 
-use super::series::Series;
-use super::text_report::written;
+use super::series::SweepSeries;
+use super::text_report::step_source;
 use crate::cli::expectations;
-use crate::cli::output::console::Screen;
+use crate::cli::output::console::CliScreen;
 use crate::cli::reports::run_summary;
 
-/// One object for one measure of one series, else a list of them, series by series.
-pub(super) fn to_json(all: &[Series], measures: &[&Measure], lang: Lang) -> Value {
-    let mut all: Vec<Value> = all.iter().flat_map(|own| objects(own, measures, lang)).collect();
-    if all.len() == 1 { all.remove(0) } else { Value::Array(all) }
+/// Returns one object per measure and series: a list, or the bare object if there is only one.
+pub(super) fn to_json(all_series: &[SweepSeries], measures: &[&Measure], lang: Lang) -> Value {
+    let mut objects: Vec<Value> =
+        all_series.iter().flat_map(|series| series_json(series, measures, lang)).collect();
+    if objects.len() == 1 { objects.remove(0) } else { Value::Array(objects) }
 }
 
-fn objects(result: &Series, measures: &[&Measure], lang: Lang) -> Vec<Value> {
-    let (staged, objected) = (&result.staged, result.objected());
-    let shrunk = result.shrunk().map(|(sample, kept)| {
-        let steps = kept.iter().map(|number| written(staged, *number));
+fn series_json(series: &SweepSeries, measures: &[&Measure], lang: Lang) -> Vec<Value> {
+    let (prepared, rerun) = (&series.prepared, series.rerun_inconclusive());
+    let shrunk = series.shrunk_failure().map(|(sample, indices)| {
+        let steps = indices.iter().map(|number| step_source(prepared, *number));
         json!({"seed": sample.seed, "steps": steps.collect::<Vec<_>>()})
     });
-    let failed: Vec<Value> = result
+    let failed: Vec<Value> = series
         .failed()
         .map(|sample| {
-            let broken = sample.broken.iter().filter_map(|number| staged.plan.expect.get(*number));
-            let broken: Vec<String> = broken.map(|one| expectations::title(&one.value, lang)).collect();
+            let broken = sample.broken.iter().filter_map(|number| prepared.plan.expect.get(*number));
+            let broken: Vec<String> = broken.map(|check| expectations::title(&check.value, lang)).collect();
             json!({"seed": sample.seed, "broken": broken, "down": sample.down, "violations": sample.violations})
         })
         .collect();
-    let assumes = result.seeds.iter().any(|sample| sample.assumes_dns);
-    let assumed = assumes.then(|| Verdict::DnsAssumed.text(lang));
-    let one = |(place, measure): (usize, &&Measure)| {
-        let values = result.values(place);
-        let mut one = json!({
+    let assumes = series.seeds.iter().any(|sample| sample.assumes_dns);
+    let remark = assumes.then(|| Verdict::DnsAssumed.text(lang));
+    let to_object = |(index, measure): (usize, &&Measure)| {
+        let values = series.values(index);
+        let mut object = json!({
             "schema": "prova.sweep/1",
             "measure": measure.name, "unit": measure.unit, "n": values.len(),
-            "quantiles": quantiles(&values).map(|shape| shape_json(&shape)),
+            "quantiles": quantiles(&values).map(|stats| distribution_json(&stats)),
             "samples": values,
-            "seeds": result.seeds.len(),
-            "status": result.status().word(),
+            "seeds": series.seeds.len(),
+            "status": series.status().word(),
             "failed": failed,
-            "inconclusive": result.inconclusive(),
-            "assumptions": result.assumptions(lang),
-            "remarks": assumed.as_slice(),
+            "inconclusive": series.inconclusive(),
+            "assumptions": series.assumptions(lang),
+            "remarks": remark.as_slice(),
         });
-        if let Some((run, end)) = &objected {
-            one["objected"] = run_summary::to_json(staged, run, end, lang);
+        if let Some((run, report)) = &rerun {
+            object["objected"] = run_summary::to_json(prepared, run, report, lang);
         }
         if let Some(shrunk) = &shrunk {
-            one["shrunk"] = shrunk.clone();
+            object["shrunk"] = shrunk.clone();
         }
-        if let Some(setting) = &result.setting {
-            one["setting"] = json!(setting);
+        if let Some(setting) = &series.setting {
+            object["setting"] = json!(setting);
         }
-        one
+        object
     };
-    measures.iter().enumerate().map(one).collect()
+    measures.iter().enumerate().map(to_object).collect()
 }
 
-fn shape_json(shape: &Distribution) -> Value {
+fn distribution_json(stats: &Distribution) -> Value {
     json!({
-        "min": shape.min, "p10": shape.p10, "p25": shape.p25, "median": shape.median,
-        "p75": shape.p75, "p90": shape.p90, "p99": shape.p99, "max": shape.max, "mean": shape.mean,
+        "min": stats.min, "p10": stats.p10, "p25": stats.p25, "median": stats.median,
+        "p75": stats.p75, "p90": stats.p90, "p99": stats.p99, "max": stats.max, "mean": stats.mean,
     })
 }
 
 /// One line per value. With `--vary`, a last column names the setting.
-pub(super) fn to_csv(all: &[Series], measures: &[&Measure], screen: &mut Screen) {
-    let last = if all.iter().any(|own| own.setting.is_some()) { ",setting" } else { "" };
+pub(super) fn to_csv(all_series: &[SweepSeries], measures: &[&Measure], screen: &mut CliScreen) {
+    let last =
+        if all_series.iter().any(|series| series.setting.is_some()) { ",setting" } else { "" };
     screen.line(&format!("seed,measure,unit,value,expectations_broken,digest{last}"));
-    all.iter().for_each(|own| csv_lines(own, measures, screen));
+    all_series.iter().for_each(|series| csv_lines(series, measures, screen));
 }
 
-fn csv_lines(result: &Series, measures: &[&Measure], screen: &mut Screen) {
+fn csv_lines(series: &SweepSeries, measures: &[&Measure], screen: &mut CliScreen) {
     let quoted = |setting: &String| format!(",\"{}\"", setting.replace('"', "\"\""));
-    let last = result.setting.as_ref().map(quoted).unwrap_or_default();
-    for sample in &result.seeds {
-        for (place, measure) in measures.iter().enumerate() {
-            for value in sample.values.get(place).into_iter().flatten() {
+    let last = series.setting.as_ref().map(quoted).unwrap_or_default();
+    for sample in &series.seeds {
+        for (index, measure) in measures.iter().enumerate() {
+            for value in sample.values.get(index).into_iter().flatten() {
                 screen.line(&format!(
                     "{},{},{},{value},{},{}{last}",
                     sample.seed,

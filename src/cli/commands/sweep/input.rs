@@ -1,4 +1,4 @@
-//! The input of a sweep with all its texts, from which a merge loads the plans without the files.
+//! The input of a sweep, including file contents, so that a merge can load the plans without the files.
 
 use std::ops::RangeInclusive;
 
@@ -9,19 +9,20 @@ use crate::lab::Measure;
 use crate::scenario::Overrides;
 use crate::texts::escaping::shell_word;
 
-use super::series::Series;
+use super::series::SweepSeries;
 use super::{SweepArgs, VERB};
 use crate::cli::catalog_option;
-use crate::cli::exit_codes::Exit;
-use crate::cli::input_sources::Shelf;
-use crate::cli::output::console::Screen;
-use crate::cli::prepared_run::{Prepared, command_line};
-use crate::cli::run_setup::load_named;
-use crate::cli::shards::Job;
+use crate::cli::exit_codes::CliExit;
+use crate::cli::input_sources::InputSources;
+use crate::cli::output::console::CliScreen;
+use crate::cli::prepared_run::{PreparedPlan, command_line};
+use crate::cli::run_setup::load_resolved;
+use crate::cli::shards::ShardedJob;
 
-/// Everything but the seeds that decides the results of a sweep.
+/// Everything except the seeds that determines the results of a sweep.
 #[derive(Clone, Debug, Serialize, Deserialize)]
-pub(super) struct Input {
+#[serde(rename = "Input")]
+pub(super) struct SweepInput {
     files: Vec<String>,
     seed: Option<u64>,
     until: Option<String>,
@@ -35,23 +36,29 @@ pub(super) struct Input {
     texts: OrderedMap<String, String>,
 }
 
-impl Input {
-    /// Errors: the exit code, after the reason was shown; a value of `--vary` is invalid.
-    pub(super) fn of(
-        mut staged: Prepared,
+impl SweepInput {
+    /// Errors: the exit code, after reporting an invalid `--vary` value.
+    pub(super) fn new(
+        mut prepared: PreparedPlan,
         args: &SweepArgs,
         measures: &[&Measure],
-        screen: &mut Screen,
-    ) -> Result<Input, Exit> {
-        let common = staged.overrides.clone();
+        screen: &mut CliScreen,
+    ) -> Result<SweepInput, CliExit> {
+        let common = prepared.overrides.clone();
         // A setting may name a further file.
         for setting in &args.vary {
-            let overrides = with(&common, Some(setting));
-            staged = load_named(staged.names, &overrides, staged.shelf, screen.is_json, screen)?;
+            let overrides = with_setting(&common, Some(setting));
+            prepared = load_resolved(
+                prepared.names,
+                &overrides,
+                prepared.sources,
+                screen.is_json,
+                screen,
+            )?;
         }
         let Overrides { seed, until, nodes, settings, namespaces, folders } = common;
-        Ok(Input {
-            files: staged.names,
+        Ok(SweepInput {
+            files: prepared.names,
             seed,
             until,
             nodes,
@@ -59,9 +66,9 @@ impl Input {
             vary: args.vary.clone(),
             create_namespace: namespaces,
             folders,
-            catalog: staged.shelf.catalog.clone(),
-            measures: measures.iter().map(|own| own.name.to_owned()).collect(),
-            texts: staged.shelf.read_so_far(),
+            catalog: prepared.sources.catalog.clone(),
+            measures: measures.iter().map(|measure| measure.name.to_owned()).collect(),
+            texts: prepared.sources.read_so_far(),
         })
     }
 
@@ -76,33 +83,34 @@ impl Input {
         }
     }
 
-    /// One series per value of `--vary`, or a single one; none has been played.
+    /// Loads one series per `--vary` value, or a single series, without running them.
     ///
     /// Errors: the exit code, after the reason was shown.
-    pub(super) fn load(&self, screen: &mut Screen) -> Result<Vec<Series>, Exit> {
+    pub(super) fn load(&self, screen: &mut CliScreen) -> Result<Vec<SweepSeries>, CliExit> {
         let varied = self.vary.iter().map(Some);
-        let one = |setting: Option<&String>| {
-            let mut shelf = Shelf::sealed(self.texts.clone());
-            shelf.catalog.clone_from(&self.catalog);
-            let overrides = with(&self.overrides(), setting);
-            let staged = load_named(self.files.clone(), &overrides, shelf, screen.is_json, screen)?;
-            Ok(Series::new(setting.cloned(), staged))
+        let load_series = |setting: Option<&String>| {
+            let mut sources = InputSources::sealed(self.texts.clone());
+            sources.catalog.clone_from(&self.catalog);
+            let overrides = with_setting(&self.overrides(), setting);
+            let prepared =
+                load_resolved(self.files.clone(), &overrides, sources, screen.is_json, screen)?;
+            Ok(SweepSeries::new(setting.cloned(), prepared))
         };
-        varied.chain(self.vary.is_empty().then_some(None)).map(one).collect()
+        varied.chain(self.vary.is_empty().then_some(None)).map(load_series).collect()
     }
 
-    pub(super) fn into_job(self, seeds: RangeInclusive<u64>) -> Job<Input> {
+    pub(super) fn into_job(self, seeds: RangeInclusive<u64>) -> ShardedJob<SweepInput> {
         let mut options = vec![format!("--seeds {}..{}", seeds.start(), seeds.end())];
         options.extend(self.measures.iter().map(|name| format!("--measure {name}")));
-        options.extend(self.vary.iter().map(|own| format!("--vary {}", shell_word(own))));
+        options.extend(self.vary.iter().map(|setting| format!("--vary {}", shell_word(setting))));
         options.extend(self.seed.map(|seed| format!("--seed {seed}")));
         let command = command_line(VERB.name, &self.files, &self.overrides(), &options.join(" "))
-            + &catalog_option::options(&self.catalog);
-        Job { verb: VERB.name, command, seeds, description: self }
+            + &catalog_option::format_options(&self.catalog);
+        ShardedJob { verb: VERB.name, command, seeds, description: self }
     }
 }
 
-fn with(common: &Overrides, setting: Option<&String>) -> Overrides {
+fn with_setting(common: &Overrides, setting: Option<&String>) -> Overrides {
     let settings = common.settings.iter().chain(setting).cloned().collect();
     Overrides { settings, ..common.clone() }
 }

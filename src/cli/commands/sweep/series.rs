@@ -1,7 +1,7 @@
-//! The results of a sweep: what is kept of each seed, and the seeds of one setting.
+//! The results of a sweep, per seed and per setting.
 //!
-//! Invariant: every report is made from these values alone, whether they were just played or read from
-//! shards, so that both give the same bytes.
+//! Invariant: reports are built only from these values, so a direct run and merged shards produce identical
+//! output.
 
 use serde::{Deserialize, Serialize};
 
@@ -10,36 +10,38 @@ use crate::lab::{Assumption, Options, Report, Run, Sample, Status, Sweep};
 use crate::narration::verdict::assumption;
 use crate::texts::Lang;
 
-use crate::cli::exit_codes::Exit;
-use crate::cli::prepared_run::Prepared;
+use crate::cli::exit_codes::CliExit;
+use crate::cli::prepared_run::PreparedPlan;
 
-/// The verdict of a seed. A later variant outweighs an earlier one.
+/// The verdict of a seed, from best to worst.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
-enum Outcome {
+#[serde(rename = "Outcome")]
+enum SeedOutcome {
     Passed,
     Inconclusive,
     Failed,
     InvariantViolated,
 }
 
-/// An assumption in both languages, since a merge may speak another one than its shards.
+/// An assumption in both languages, since a merge may use a different language than its shards.
 #[derive(Clone, Debug, Serialize, Deserialize)]
-struct Assumed {
+#[serde(rename = "Assumed")]
+struct LocalizedAssumption {
     kind: String,
     tr: String,
     en: String,
 }
 
-/// What a report needs of one seed.
+/// The data of one seed that reports need.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub(super) struct SeedResult {
     pub(super) seed: u64,
     pub(super) digest: String,
-    outcome: Outcome,
-    /// The numbers of the expectations that were broken.
+    outcome: SeedOutcome,
+    /// The indices of the violated expectations.
     pub(super) broken: Vec<usize>,
-    /// The numbers of the expectations that failed for certain.
+    /// The indices of the expectations that failed conclusively.
     pub(super) failed: Vec<usize>,
     pub(super) down: usize,
     pub(super) violations: usize,
@@ -48,18 +50,19 @@ pub(super) struct SeedResult {
     pub(super) values: Vec<Vec<u64>>,
     /// Only the kinds that no earlier seed of the same shard has.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    assumptions: Vec<Assumed>,
+    assumptions: Vec<LocalizedAssumption>,
 }
 
 impl SeedResult {
-    pub(super) fn all(sweep: Sweep) -> Vec<SeedResult> {
-        let mut known = OrderedSet::new();
-        let one = |sample: Sample| {
-            let new = sample.verdict.assumptions.iter().filter(|own| known.insert(kind(own)));
-            let assumed = |own: &Assumption| Assumed {
-                kind: kind(own),
-                tr: assumption(own, Lang::Tr),
-                en: assumption(own, Lang::En),
+    pub(super) fn from_sweep(sweep: Sweep) -> Vec<SeedResult> {
+        let mut kinds = OrderedSet::new();
+        let to_result = |sample: Sample| {
+            let new =
+                sample.verdict.assumptions.iter().filter(|entry| kinds.insert(variant_name(entry)));
+            let localize = |entry: &Assumption| LocalizedAssumption {
+                kind: variant_name(entry),
+                tr: assumption(entry, Lang::Tr),
+                en: assumption(entry, Lang::En),
             };
             SeedResult {
                 seed: sample.seed,
@@ -69,103 +72,107 @@ impl SeedResult {
                 down: sample.down,
                 violations: sample.violations,
                 assumes_dns: sample.assumes_dns,
-                assumptions: new.map(assumed).collect(),
+                assumptions: new.map(localize).collect(),
                 broken: sample.broken,
                 values: sample.values,
             }
         };
-        sweep.samples.into_iter().map(one).collect()
+        sweep.samples.into_iter().map(to_result).collect()
     }
 }
 
-fn outcome(sample: &Sample) -> Outcome {
+fn outcome(sample: &Sample) -> SeedOutcome {
     if sample.verdict.found_a_bug() {
-        Outcome::InvariantViolated
+        SeedOutcome::InvariantViolated
     } else if sample.verdict.status == Status::Passed {
-        Outcome::Passed
+        SeedOutcome::Passed
     } else if sample.verdict.status == Status::Inconclusive {
-        Outcome::Inconclusive
+        SeedOutcome::Inconclusive
     } else {
-        Outcome::Failed
+        SeedOutcome::Failed
     }
 }
 
-/// The name of the variant.
-fn kind(assumption: &Assumption) -> String {
+fn variant_name(assumption: &Assumption) -> String {
     format!("{assumption:?}").chars().take_while(char::is_ascii_alphanumeric).collect()
 }
 
-/// The seeds of one setting.
-pub(super) struct Series {
+/// The results of all seeds for one setting.
+pub(super) struct SweepSeries {
     /// The value of `--vary`; none in a sweep without it.
     pub(super) setting: Option<String>,
-    pub(super) staged: Prepared,
+    pub(super) prepared: PreparedPlan,
     pub(super) seeds: Vec<SeedResult>,
-    /// With `--shrink`: the numbers of the steps that the first failure needs.
-    pub(super) kept: Option<Vec<usize>>,
+    /// With `--shrink`, the indices of the steps needed to reproduce the first failure.
+    pub(super) minimal_steps: Option<Vec<usize>>,
 }
 
-impl Series {
-    pub(super) fn new(setting: Option<String>, staged: Prepared) -> Series {
-        Series { setting, staged, seeds: Vec::new(), kept: None }
+impl SweepSeries {
+    pub(super) fn new(setting: Option<String>, prepared: PreparedPlan) -> SweepSeries {
+        SweepSeries { setting, prepared, seeds: Vec::new(), minimal_steps: None }
     }
 
     /// All values of one measure, in the order of the seeds.
-    pub(super) fn values(&self, place: usize) -> Vec<u64> {
-        self.seeds.iter().filter_map(|own| own.values.get(place)).flatten().copied().collect()
+    pub(super) fn values(&self, index: usize) -> Vec<u64> {
+        self.seeds.iter().filter_map(|result| result.values.get(index)).flatten().copied().collect()
     }
 
-    fn worst(&self) -> Outcome {
-        self.seeds.iter().map(|own| own.outcome).max().unwrap_or(Outcome::Inconclusive)
+    fn worst_outcome(&self) -> SeedOutcome {
+        self.seeds.iter().map(|result| result.outcome).max().unwrap_or(SeedOutcome::Inconclusive)
     }
 
     pub(super) fn status(&self) -> Status {
-        match self.worst() {
-            Outcome::Passed => Status::Passed,
-            Outcome::Inconclusive => Status::Inconclusive,
-            Outcome::Failed | Outcome::InvariantViolated => Status::Failed,
+        match self.worst_outcome() {
+            SeedOutcome::Passed => Status::Passed,
+            SeedOutcome::Inconclusive => Status::Inconclusive,
+            SeedOutcome::Failed | SeedOutcome::InvariantViolated => Status::Failed,
         }
     }
 
     pub(super) fn failed(&self) -> impl Iterator<Item = &SeedResult> {
-        self.seeds.iter().filter(|own| own.outcome >= Outcome::Failed)
+        self.seeds.iter().filter(|result| result.outcome >= SeedOutcome::Failed)
     }
 
     pub(super) fn inconclusive(&self) -> Vec<u64> {
-        let all = self.seeds.iter().filter(|own| own.outcome == Outcome::Inconclusive);
-        all.map(|own| own.seed).collect()
+        let results =
+            self.seeds.iter().filter(|result| result.outcome == SeedOutcome::Inconclusive);
+        results.map(|result| result.seed).collect()
     }
 
     /// The first failure and the steps that it needs.
-    pub(super) fn shrunk(&self) -> Option<(&SeedResult, &[usize])> {
-        self.failed().next().zip(self.kept.as_deref())
+    pub(super) fn shrunk_failure(&self) -> Option<(&SeedResult, &[usize])> {
+        self.failed().next().zip(self.minimal_steps.as_deref())
     }
 
-    /// The run of the first inconclusive seed where none failed, played again to show its reasons.
-    pub(super) fn objected(&self) -> Option<(Run, Report)> {
-        let seed =
-            *self.inconclusive().first().filter(|_| self.worst() == Outcome::Inconclusive)?;
+    /// If no seed failed, reruns the first inconclusive one to obtain its reasons.
+    pub(super) fn rerun_inconclusive(&self) -> Option<(Run, Report)> {
+        let seed = *self
+            .inconclusive()
+            .first()
+            .filter(|_| self.worst_outcome() == SeedOutcome::Inconclusive)?;
         let options = Options { seed: Some(seed), observe: true };
-        let mut run = Run::new(self.staged.plan.clone(), options).ok()?;
-        let end = run.finish();
-        Some((run, end))
+        let mut run = Run::new(self.prepared.plan.clone(), options).ok()?;
+        let report = run.finish();
+        Some((run, report))
     }
 
-    /// What the verdict of any seed assumes; of each kind of assumption the first.
+    /// The first assumption of each kind, across all seeds.
     pub(super) fn assumptions(&self, lang: Lang) -> Vec<String> {
-        let mut known = OrderedSet::new();
-        let all = self.seeds.iter().flat_map(|own| &own.assumptions);
-        let text = |own: &Assumed| if lang == Lang::Tr { own.tr.clone() } else { own.en.clone() };
-        all.filter(|own| known.insert(own.kind.clone())).map(text).collect()
+        let mut kinds = OrderedSet::new();
+        let entries = self.seeds.iter().flat_map(|result| &result.assumptions);
+        let text = |entry: &LocalizedAssumption| {
+            if lang == Lang::Tr { entry.tr.clone() } else { entry.en.clone() }
+        };
+        entries.filter(|entry| kinds.insert(entry.kind.clone())).map(text).collect()
     }
 }
 
 /// The exit code of the worst seed of any series.
-pub(super) fn exit_of(all: &[Series]) -> Exit {
-    match all.iter().map(Series::worst).max().unwrap_or(Outcome::Inconclusive) {
-        Outcome::Passed => Exit::Fine,
-        Outcome::Inconclusive => Exit::Untold,
-        Outcome::Failed => Exit::Failed,
-        Outcome::InvariantViolated => Exit::Bug,
+pub(super) fn exit_code(series: &[SweepSeries]) -> CliExit {
+    match series.iter().map(SweepSeries::worst_outcome).max().unwrap_or(SeedOutcome::Inconclusive) {
+        SeedOutcome::Passed => CliExit::Success,
+        SeedOutcome::Inconclusive => CliExit::Inconclusive,
+        SeedOutcome::Failed => CliExit::Failed,
+        SeedOutcome::InvariantViolated => CliExit::Bug,
     }
 }

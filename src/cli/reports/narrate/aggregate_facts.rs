@@ -1,8 +1,7 @@
 //! Aggregates related facts into one line.
 //!
-//! Each group (the pods of a workload that became ready, the nodes whose rules were written) grows
-//! until nothing was added for a moment, or for too long altogether; then it is told as one line
-//! at the moment at which it began.
+//! A group (such as the pods of a workload that became ready) collects facts until it is briefly idle or
+//! reaches a maximum age. It is then printed as one line with its start time.
 
 use crate::api::{Kind, Node, ObjectKey, Resource as _, well_known_constants};
 use crate::kernel::Span;
@@ -15,411 +14,463 @@ use crate::texts::Lang;
 use crate::texts::etcd_properties::EtcdWords;
 use crate::texts::narration::Narration;
 
-use super::fact_group_summaries::{Group, Grown};
-use super::fold_repeats::Repeats;
-use super::lost_requests::Losses;
-use super::ordered_line_buffer::{Line, Page};
-use super::pod_tracking::{PodMemo, is_of_machine, memos};
+use super::fact_group_summaries::{FactGroup, FactGroupKey};
+use super::fold_repeats::RepeatCollapser;
+use super::lost_requests::RequestLossTracker;
+use super::ordered_line_buffer::{NarrationLine, OrderedLineBuffer};
+use super::pod_tracking::{NarratedPod, initial_pods, is_node_system_pod};
 use crate::narration::Tone;
 use crate::narration::fact_sentence::{field, object, one_sentence, workload_of};
 
-/// A group is finished when nothing was added for so long.
-const QUIET: Span = Span::millis(2_500);
-/// … or when it has grown for so long.
-const LONGEST: Span = Span::secs(20);
-/// How often groups are looked at.
-const LOOK_EVERY: Span = Span::millis(200);
-/// An Event that returns sooner than this is no news.
-const NEWS_AFTER: Span = Span::secs(60);
-/// From so many objects on, workloads are told together.
-const LARGE: usize = 120;
-/// Before this moment the cluster boots: its own nodes and leaders are one line.
-const BOOT: SimTime = SimTime::from_secs(5);
+/// A group is closed when nothing was added for this long.
+const GROUP_IDLE_TIMEOUT: Span = Span::millis(2_500);
+const MAX_GROUP_AGE: Span = Span::secs(20);
+/// How often groups are checked for expiry.
+const FLUSH_INTERVAL: Span = Span::millis(200);
+/// A repeat of an Event within this time is suppressed.
+const EVENT_DEDUP_WINDOW: Span = Span::secs(60);
+/// Above this many objects, all workloads are reported together.
+const LARGE_CLUSTER_OBJECTS: usize = 120;
+/// The end of the boot phase, whose node and leader changes are summarized in one line.
+const BOOT_END: SimTime = SimTime::from_secs(5);
 
 /// The reason of the Ready condition of a Node for which no kubelet has ever reported.
 const NEVER_REPORTED: &str = "NodeStatusNeverUpdated";
-/// Phases of a pod that has ended.
-const ENDS: [&str; 2] = ["Failed", "Succeeded"];
+const TERMINAL_PHASES: [&str; 2] = ["Failed", "Succeeded"];
 
-/// Folds facts into lines.
-pub(super) struct Folder {
+pub(super) struct FactAggregator {
     lang: Lang,
-    booted: Option<String>,
+    boot_message: Option<String>,
     notes: Vec<(SimTime, String)>,
     bookmarks: OrderedMap<String, String>,
-    groups: OrderedMap<Group, Grown>,
-    losses: Losses,
-    repeats: Repeats,
-    /// Nodes that were ready once, and taints that were told.
+    groups: OrderedMap<FactGroupKey, FactGroup>,
+    losses: RequestLossTracker,
+    repeats: RepeatCollapser,
+    /// The nodes that have been ready at least once.
     ready_nodes: OrderedSet<String>,
-    pods: OrderedMap<ObjectKey, PodMemo>,
+    pods: OrderedMap<ObjectKey, NarratedPod>,
     taints: OrderedSet<(String, String)>,
     /// Deployments with a new template: only their progress is of interest.
     rolling: OrderedSet<String>,
-    /// Scheduling troubles that were told: a repetition is no news.
-    told: OrderedSet<(String, String)>,
+    /// The scheduling failures already reported, to suppress repeats.
+    reported: OrderedSet<(String, String)>,
     /// Ready endpoints in the rules of each node, by Service.
     rules: OrderedMap<(String, String), String>,
     /// When each kind of Event was seen last.
     events: OrderedMap<(String, String), SimTime>,
-    /// So many workloads that they are told together.
+    /// Whether all workloads are reported together.
     large: bool,
-    looked: SimTime,
+    last_flush: SimTime,
 }
 
-impl Folder {
-    /// A folder for runs of `plan`.
+impl FactAggregator {
     pub(super) fn new(lang: Lang, plan: &Plan) -> Self {
         let counts = [
             ("planes", plan.cluster.control_planes.to_string()),
             ("etcd", plan.cluster.etcd.to_string()),
             ("nodes", plan.cluster.nodes.len().to_string()),
         ];
-        let standing = plan.cluster.snapshot.as_deref();
-        let nodes = standing.iter().flat_map(|it| &it.objects).filter_map(Node::of);
+        let snapshot = plan.cluster.snapshot.as_deref();
+        let nodes = snapshot.iter().flat_map(|snapshot| &snapshot.objects).filter_map(Node::of);
         let marks = plan.bookmarks.iter().map(|mark| (mark.name.value.clone(), mark.note.clone()));
-        Folder {
+        FactAggregator {
             lang,
-            booted: standing.is_none().then(|| match &plan.by_hand {
+            boot_message: snapshot.is_none().then(|| match &plan.by_hand {
                 None if plan.is_etcd_alone() => EtcdWords::Started.fill(lang, &counts),
                 None => Narration::Booted.fill(lang, &counts),
-                Some(own) => {
-                    let count = ("count", own.containers.len().to_string());
+                Some(manual) => {
+                    let count = ("count", manual.containers.len().to_string());
                     Narration::SetUpByHand.fill(lang, &[count, counts[2].clone()])
                 }
             }),
             notes: plan.steps.iter().map(|step| (step.at, step.note.clone())).collect(),
             bookmarks: marks.collect(),
             groups: OrderedMap::new(),
-            losses: Losses::new(lang),
-            repeats: Repeats::default(),
+            losses: RequestLossTracker::new(lang),
+            repeats: RepeatCollapser::default(),
             ready_nodes: nodes.map(|node| node.metadata.name.to_string()).collect(),
-            pods: standing.map(|it| memos(&it.objects)).unwrap_or_default(),
+            pods: snapshot.map(|snapshot| initial_pods(&snapshot.objects)).unwrap_or_default(),
             taints: OrderedSet::new(),
             rolling: OrderedSet::new(),
-            told: OrderedSet::new(),
+            reported: OrderedSet::new(),
             rules: OrderedMap::new(),
             events: OrderedMap::new(),
-            large: plan.objects.len() > LARGE,
-            looked: SimTime::ZERO,
+            large: plan.objects.len() > LARGE_CLUSTER_OBJECTS,
+            last_flush: SimTime::ZERO,
         }
     }
 
-    /// Takes one fact.
-    pub(super) fn take(
+    pub(super) fn add_fact(
         &mut self,
-        page: &mut Page,
+        buffer: &mut OrderedLineBuffer,
         at: SimTime,
-        told: &FactFields,
-        seen: &Observation,
+        fact: &FactFields,
+        observation: &Observation,
     ) {
-        let named = told.object.as_ref().map(|(_, key)| key.name.to_string()).unwrap_or_default();
-        match told.what {
-            "fault" | "kubectl" | "bookmark" => self.act(page, at, told),
-            "hand.set-up" | "hand.first-table" => self.set_up(page, at),
-            hand if hand.starts_with("hand.") => self.act(page, at, told),
-            "node.ready" => self.node_ready(page, at, (told, named)),
-            "node.tainted" | "node.untainted" => self.taint(page, at, (told, named), seen),
-            machine if machine.starts_with("machine.") => self.tell(page, at, told),
+        let name = fact.object.as_ref().map(|(_, key)| key.name.to_string()).unwrap_or_default();
+        match fact.what {
+            "fault" | "kubectl" | "bookmark" => self.on_action(buffer, at, fact),
+            "hand.set-up" | "hand.first-table" => self.on_manual_setup(buffer, at),
+            kind if kind.starts_with("hand.") => self.on_action(buffer, at, fact),
+            "node.ready" => self.on_node_ready(buffer, at, (fact, name)),
+            "node.tainted" | "node.untainted" => {
+                self.on_taint_change(buffer, at, (fact, name), observation)
+            }
+            machine if machine.starts_with("machine.") => self.emit(buffer, at, fact),
             "pod.held" | "node.pressure" | "access.denied" | "access.warned" | "etcd.restored" => {
-                self.tell(page, at, told);
+                self.emit(buffer, at, fact);
             }
             "node.cordoned" | "deployment.template" => {
-                if told.what == "deployment.template" {
-                    self.rolling.insert(named);
+                if fact.what == "deployment.template" {
+                    self.rolling.insert(name);
                 }
-                self.tell(page, at, told);
+                self.emit(buffer, at, fact);
             }
-            "raft.role" if matches!(field(told, "role"), "leader" | "candidate") => {
-                self.leader(page, at, told)
+            "raft.role" if matches!(field(fact, "role"), "leader" | "candidate") => {
+                self.on_leader_change(buffer, at, fact)
             }
-            "lease.leader" => self.leader(page, at, told),
+            "lease.leader" => self.on_leader_change(buffer, at, fact),
             "object.scaled"
-                if told.object.as_ref().is_some_and(|(kind, _)| *kind != Kind::ReplicaSet) =>
+                if fact.object.as_ref().is_some_and(|(kind, _)| *kind != Kind::ReplicaSet) =>
             {
-                self.tell(page, at, told);
+                self.emit(buffer, at, fact);
             }
-            "deployment.progress" if self.rolling.contains(&named) => self.progress(page, at, told),
-            "endpoints.ready" | "proxy.rules" => self.service(page, at, told),
-            "request.lost" => self.losses.lost(page, at, (told, named)),
-            "event" => self.event(page, at, told, seen),
-            _ => self.pod(page, at, told, seen),
+            "deployment.progress" if self.rolling.contains(&name) => {
+                self.on_rollout_progress(buffer, at, fact)
+            }
+            "endpoints.ready" | "proxy.rules" => self.on_service_change(buffer, at, fact),
+            "request.lost" => self.losses.record_loss(buffer, at, (fact, name)),
+            "event" => self.on_event(buffer, at, fact, observation),
+            _ => self.on_pod_fact(buffer, at, fact, observation),
         }
     }
 
-    /// The whole cluster is too large to tell of each workload.
+    /// Whether the cluster is too large to report each workload.
     pub(super) fn is_large(&self) -> bool {
         self.large
     }
 
-    /// A Service has other endpoints, or a node's rules know it.
-    fn service(&mut self, page: &mut Page, at: SimTime, told: &FactFields) {
-        // While the cluster boots, rules for its own Service are written.
-        if self.large || self.booted.is_some() {
+    /// Handles a change to a Service's endpoints or to a node's proxy rules.
+    fn on_service_change(
+        &mut self,
+        buffer: &mut OrderedLineBuffer,
+        at: SimTime,
+        fact: &FactFields,
+    ) {
+        // Skip the rules for the built-in Services, which are written during boot.
+        if self.large || self.boot_message.is_some() {
             return;
         }
-        if told.what == "endpoints.ready" {
-            if at < BOOT && field(told, "service") == "kube-dns" {
+        if fact.what == "endpoints.ready" {
+            if at < BOOT_END && field(fact, "service") == "kube-dns" {
                 return;
             }
-            let (from, to) = (field(told, "from").to_owned(), field(told, "to").to_owned());
-            let group = Group::Endpoints(field(told, "service").to_owned());
+            let (from, to) = (field(fact, "from").to_owned(), field(fact, "to").to_owned());
+            let group = FactGroupKey::Endpoints(field(fact, "service").to_owned());
             if from != to || self.groups.contains_key(&group) {
-                self.change(page, at, group, (from, to));
+                self.record_transition(buffer, at, group, (from, to));
             }
             return;
         }
-        let service = told.object.as_ref().map(|(_, key)| key.name.to_string()).unwrap_or_default();
-        let node = field(told, "node").to_owned();
-        let endpoints = field(told, "endpoints").to_owned();
+        let service = fact.object.as_ref().map(|(_, key)| key.name.to_string()).unwrap_or_default();
+        let node = field(fact, "node").to_owned();
+        let endpoints = field(fact, "endpoints").to_owned();
         let before = self.rules.insert((node.clone(), service.clone()), endpoints.clone());
-        // In a cluster that was there before, the first rules say nothing new.
-        if at < BOOT {
+        // In a cluster restored from a dump, the first rules are not a change.
+        if at < BOOT_END {
             return;
         }
         if before.unwrap_or_else(|| "0".to_owned()) == endpoints {
             return;
         }
-        let group = Group::Endpoints(service.clone());
+        let group = FactGroupKey::Endpoints(service.clone());
         if self.groups.contains_key(&group) {
-            self.add(page, at, group, (node.clone(), node));
+            self.add_member(buffer, at, group, (node.clone(), node));
         } else {
-            self.add(page, at, Group::Rules, (format!("{node} {service}"), node));
+            self.add_member(buffer, at, FactGroupKey::Rules, (format!("{node} {service}"), node));
         }
     }
 
-    /// What a person or the plan did, with the note of the plan.
-    fn act(&mut self, page: &mut Page, at: SimTime, told: &FactFields) {
-        // kubectl's own answers say nothing more; who asks etcd wants to read what it says.
-        let says = field(told, "command").starts_with("etcdctl") && field(told, "answer").len() > 2;
-        if told.what == "kubectl" && told.field("answer").is_some() && !says {
+    /// Reports an action of the user or the scenario, with the scenario's note.
+    fn on_action(&mut self, buffer: &mut OrderedLineBuffer, at: SimTime, fact: &FactFields) {
+        // kubectl's replies add nothing, but the output of etcdctl is of interest.
+        let has_output =
+            field(fact, "command").starts_with("etcdctl") && field(fact, "answer").len() > 2;
+        if fact.what == "kubectl" && fact.field("answer").is_some() && !has_output {
             return;
         }
-        let (tone, text) = one_sentence(told, self.lang);
-        let note = if told.what == "bookmark" {
-            self.bookmarks.get(field(told, "name")).cloned().unwrap_or_default()
+        let (tone, text) = one_sentence(fact, self.lang);
+        let note = if fact.what == "bookmark" {
+            self.bookmarks.get(field(fact, "name")).cloned().unwrap_or_default()
         } else {
-            let found = self.notes.iter().position(|(when, note)| *when == at && !note.is_empty());
-            found.map(|place| self.notes.remove(place).1).unwrap_or_default()
+            let found = self.notes.iter().position(|(time, note)| *time == at && !note.is_empty());
+            found.map(|index| self.notes.remove(index).1).unwrap_or_default()
         };
-        page.put(Line { at, tone, text, note });
+        buffer.push(NarrationLine { at, tone, text, note });
     }
 
-    /// What was started by hand before the shop opened: one line for all.
-    fn set_up(&mut self, page: &mut Page, at: SimTime) {
-        if let Some(text) = self.booted.take() {
-            page.put(Line { at, tone: Tone::Act, text, note: String::new() });
+    /// Reports the manual setup at the start of the scenario in one line.
+    fn on_manual_setup(&mut self, buffer: &mut OrderedLineBuffer, at: SimTime) {
+        if let Some(text) = self.boot_message.take() {
+            buffer.push(NarrationLine { at, tone: Tone::Act, text, note: String::new() });
         }
     }
 
-    fn tell(&self, page: &mut Page, at: SimTime, told: &FactFields) {
-        let (tone, text) = one_sentence(told, self.lang);
-        page.put(Line { at, tone, text, note: String::new() });
+    fn emit(&self, buffer: &mut OrderedLineBuffer, at: SimTime, fact: &FactFields) {
+        let (tone, text) = one_sentence(fact, self.lang);
+        buffer.push(NarrationLine { at, tone, text, note: String::new() });
     }
 
-    fn leader(&mut self, page: &mut Page, at: SimTime, told: &FactFields) {
-        if at > BOOT {
-            self.tell(page, at, told);
+    fn on_leader_change(&mut self, buffer: &mut OrderedLineBuffer, at: SimTime, fact: &FactFields) {
+        if at > BOOT_END {
+            self.emit(buffer, at, fact);
         }
     }
 
-    fn node_ready(&mut self, page: &mut Page, at: SimTime, (told, node): (&FactFields, String)) {
-        if self.ready_nodes.contains(&node) || field(told, "reason") == NEVER_REPORTED {
-            self.tell_of_node(page, at, told, format!("Ready={}", field(told, "status")));
-        } else if field(told, "status") == "True" {
-            self.joined(page, at, node);
-        }
-    }
-
-    /// Taints of a node that has not been ready yet belong to its birth.
-    fn taint(
+    fn on_node_ready(
         &mut self,
-        page: &mut Page,
+        buffer: &mut OrderedLineBuffer,
         at: SimTime,
-        (told, node): (&FactFields, String),
-        seen: &Observation,
+        (fact, node): (&FactFields, String),
     ) {
-        if told.what == "node.untainted" && !self.ready_nodes.contains(&node) {
+        if self.ready_nodes.contains(&node) || field(fact, "reason") == NEVER_REPORTED {
+            self.emit_node_change(buffer, at, fact, format!("Ready={}", field(fact, "status")));
+        } else if field(fact, "status") == "True" {
+            self.on_node_joined(buffer, at, node);
+        }
+    }
+
+    /// Taints on a node that has never been ready are part of its startup.
+    fn on_taint_change(
+        &mut self,
+        buffer: &mut OrderedLineBuffer,
+        at: SimTime,
+        (fact, node): (&FactFields, String),
+        observation: &Observation,
+    ) {
+        if fact.what == "node.untainted" && !self.ready_nodes.contains(&node) {
             // A Node without conditions loses its taint `not-ready`, too.
-            let stored = seen.model.get(Kind::Node, &ObjectKey::new("", node.as_str()));
-            let has_reported = stored.and_then(Node::of).is_none_or(|own| {
-                let ready = own.status.conditions.get(&well_known_constants::READY);
+            let stored = observation.model.get(Kind::Node, &ObjectKey::new("", node.as_str()));
+            let has_reported = stored.and_then(Node::of).is_none_or(|node| {
+                let ready = node.status.conditions.get(&well_known_constants::READY);
                 ready.is_some_and(|ready| ready.reason != NEVER_REPORTED)
             });
             if has_reported {
-                self.joined(page, at, node);
+                self.on_node_joined(buffer, at, node);
             }
             return;
         }
-        let mark = (node, field(told, "taints").to_owned());
-        let news = if told.what == "node.tainted" {
-            self.ready_nodes.contains(&mark.0) && self.taints.insert(mark)
+        let key = (node, field(fact, "taints").to_owned());
+        let is_new = if fact.what == "node.tainted" {
+            self.ready_nodes.contains(&key.0) && self.taints.insert(key)
         } else {
-            self.taints.remove(&mark)
+            self.taints.remove(&key)
         };
-        if news {
-            let removed = if told.what == "node.tainted" { "" } else { "-" };
-            self.tell_of_node(page, at, told, format!("{}{removed}", field(told, "taints")));
+        if is_new {
+            let removed = if fact.what == "node.tainted" { "" } else { "-" };
+            self.emit_node_change(buffer, at, fact, format!("{}{removed}", field(fact, "taints")));
         }
     }
 
-    /// Tells what happened to a node, unless `what` has just happened to many others.
-    fn tell_of_node(&mut self, page: &mut Page, at: SimTime, told: &FactFields, what: String) {
-        let (tone, text) = one_sentence(told, self.lang);
-        let name = told.object.as_ref().map_or("", |(_, key)| key.name.as_str());
-        if !self.repeats.folds(page, (at, tone), (what, name)) {
-            page.put(Line { at, tone, text, note: String::new() });
+    /// Reports a change to a node, unless many other nodes just had the same change.
+    fn emit_node_change(
+        &mut self,
+        buffer: &mut OrderedLineBuffer,
+        at: SimTime,
+        fact: &FactFields,
+        change: String,
+    ) {
+        let (tone, text) = one_sentence(fact, self.lang);
+        let name = fact.object.as_ref().map_or("", |(_, key)| key.name.as_str());
+        if !self.repeats.try_collapse(buffer, (at, tone), (change, name)) {
+            buffer.push(NarrationLine { at, tone, text, note: String::new() });
         }
     }
 
-    /// A node takes pods for the first time.
-    fn joined(&mut self, page: &mut Page, at: SimTime, node: String) {
+    /// Handles a node that accepts pods for the first time.
+    fn on_node_joined(&mut self, buffer: &mut OrderedLineBuffer, at: SimTime, node: String) {
         self.ready_nodes.insert(node.clone());
-        if let Some(booted) = self.booted.take() {
-            page.put(Line { at, tone: Tone::Neutral, text: booted, note: String::new() });
+        if let Some(boot_message) = self.boot_message.take() {
+            buffer.push(NarrationLine {
+                at,
+                tone: Tone::Neutral,
+                text: boot_message,
+                note: String::new(),
+            });
         }
-        self.add(page, at, Group::Nodes, (node, String::new()));
+        self.add_member(buffer, at, FactGroupKey::Nodes, (node, String::new()));
     }
 
-    fn progress(&mut self, page: &mut Page, at: SimTime, told: &FactFields) {
-        let Some((kind, key)) = &told.object else { return };
-        let (_, text) = one_sentence(told, self.lang);
-        self.change(page, at, Group::Rollout(object(*kind, key)), (text.clone(), text));
+    fn on_rollout_progress(
+        &mut self,
+        buffer: &mut OrderedLineBuffer,
+        at: SimTime,
+        fact: &FactFields,
+    ) {
+        let Some((kind, key)) = &fact.object else { return };
+        let (_, text) = one_sentence(fact, self.lang);
+        self.record_transition(
+            buffer,
+            at,
+            FactGroupKey::Rollout(object(*kind, key)),
+            (text.clone(), text),
+        );
         let done =
-            ["updated", "available"].iter().all(|name| field(told, name) == field(told, "wanted"));
+            ["updated", "available"].iter().all(|name| field(fact, name) == field(fact, "wanted"));
         if done {
             self.rolling.remove(key.name.as_str());
         }
     }
 
-    /// What is known of a pod, brought up to date by this fact.
-    fn memo(&mut self, key: &ObjectKey, told: &FactFields, seen: &Observation) -> PodMemo {
+    /// Updates a pod's tracked state with this fact and returns it.
+    fn track_pod(
+        &mut self,
+        key: &ObjectKey,
+        fact: &FactFields,
+        observation: &Observation,
+    ) -> NarratedPod {
         let large = self.large.then(|| Narration::AllWorkloads.text(self.lang).to_owned());
-        let memo = self.pods.entry(key.clone()).or_insert_with(|| {
-            let owner = || workload_of(Kind::Pod, key, told.field("owner"), seen);
-            PodMemo { owner: large.unwrap_or_else(owner), ..PodMemo::default() }
+        let tracked = self.pods.entry(key.clone()).or_insert_with(|| {
+            let owner = || workload_of(Kind::Pod, key, fact.field("owner"), observation);
+            NarratedPod { owner: large.unwrap_or_else(owner), ..NarratedPod::default() }
         });
-        if let Some(node) = told.field("node").filter(|node| !node.is_empty()) {
-            node.clone_into(&mut memo.node);
+        if let Some(node) = fact.field("node").filter(|node| !node.is_empty()) {
+            node.clone_into(&mut tracked.node);
         }
-        // Events of a static pod come before its mirror.
-        memo.of_machine |= is_of_machine(key, told, seen);
-        memo.ready |= told.what == "pod.ready" && field(told, "ready") == "true";
-        memo.ended |= told.what == "pod.phase" && ENDS.contains(&field(told, "to"));
-        let before = memo.clone();
-        memo.leaving |= told.what == "object.terminating";
-        if told.what == "object.deleted" {
+        // A static pod's Events arrive before its mirror pod.
+        tracked.is_system |= is_node_system_pod(key, fact, observation);
+        tracked.ready |= fact.what == "pod.ready" && field(fact, "ready") == "true";
+        tracked.ended |= fact.what == "pod.phase" && TERMINAL_PHASES.contains(&field(fact, "to"));
+        let before = tracked.clone();
+        tracked.terminating |= fact.what == "object.terminating";
+        if fact.what == "object.deleted" {
             self.pods.remove(key);
         }
         before
     }
 
-    fn pod(&mut self, page: &mut Page, at: SimTime, told: &FactFields, seen: &Observation) {
-        let Some((Kind::Pod, key)) = &told.object else { return };
-        let PodMemo { owner, node, leaving, ended, of_machine, .. } = self.memo(key, told, seen);
-        if of_machine || leaving || (ended && told.what == "pod.ready") {
+    fn on_pod_fact(
+        &mut self,
+        buffer: &mut OrderedLineBuffer,
+        at: SimTime,
+        fact: &FactFields,
+        observation: &Observation,
+    ) {
+        let Some((Kind::Pod, key)) = &fact.object else { return };
+        let NarratedPod { owner, node, terminating, ended, is_system, .. } =
+            self.track_pod(key, fact, observation);
+        if is_system || terminating || (ended && fact.what == "pod.ready") {
             return;
         }
-        let group = match told.what {
-            "object.created" => Group::Created(owner),
-            "pod.ready" if field(told, "ready") == "true" => Group::Ready(owner),
-            "pod.ready" => Group::Unready(owner),
-            "object.terminating" => Group::Terminating(owner),
-            "object.deleted" => Group::Deleted(owner),
-            "pod.files" => Group::Files(owner, field(told, "source").to_owned()),
-            "pod.waits" => Group::Waits(owner, field(told, "service").to_owned()),
-            "pod.restarted" => Group::Restarted(owner, field(told, "why").to_owned()),
-            "pod.phase" if ENDS.contains(&field(told, "to")) => {
-                Group::Ended(owner, field(told, "to").to_owned())
+        let group = match fact.what {
+            "object.created" => FactGroupKey::Created(owner),
+            "pod.ready" if field(fact, "ready") == "true" => FactGroupKey::Ready(owner),
+            "pod.ready" => FactGroupKey::Unready(owner),
+            "object.terminating" => FactGroupKey::Terminating(owner),
+            "object.deleted" => FactGroupKey::Deleted(owner),
+            "pod.files" => FactGroupKey::Files(owner, field(fact, "source").to_owned()),
+            "pod.waits" => FactGroupKey::Waits(owner, field(fact, "service").to_owned()),
+            "pod.restarted" => FactGroupKey::Restarted(owner, field(fact, "why").to_owned()),
+            "pod.phase" if TERMINAL_PHASES.contains(&field(fact, "to")) => {
+                FactGroupKey::Ended(owner, field(fact, "to").to_owned())
             }
             "pod.unschedulable" => {
-                let message = field(told, "message").to_owned();
-                if !self.told.insert((key.name.to_string(), message.clone())) {
+                let message = field(fact, "message").to_owned();
+                if !self.reported.insert((key.name.to_string(), message.clone())) {
                     return;
                 }
-                Group::Unschedulable(owner, message)
+                FactGroupKey::Unschedulable(owner, message)
             }
             _ => return,
         };
-        self.add(page, at, group, (key.name.to_string(), node));
+        self.add_member(buffer, at, group, (key.name.to_string(), node));
     }
 
-    fn event(&mut self, page: &mut Page, at: SimTime, told: &FactFields, seen: &Observation) {
-        // What these say is told by the object itself.
-        const SAID_ELSEWHERE: &[&str] = &["FailedScheduling", "NodeNotReady", "BackOff"];
-        // These are no warnings, but turning points.
-        const TURNS: &[&str] = &[
+    fn on_event(
+        &mut self,
+        buffer: &mut OrderedLineBuffer,
+        at: SimTime,
+        fact: &FactFields,
+        observation: &Observation,
+    ) {
+        // These are already reported through changes to the object.
+        const REDUNDANT_REASONS: &[&str] = &["FailedScheduling", "NodeNotReady", "BackOff"];
+        // These are not warnings, but they mark important changes.
+        const NOTABLE_REASONS: &[&str] = &[
             "TaintManagerEviction",
             "SuccessfulRescale",
             "Preempted",
             "Evicted",
             "DeviceTaintManagerEviction",
         ];
-        // What Jobs and CronJobs say of their own course. (The Jobs a CronJob makes are its pods'
-        // owners, and no line speaks of them otherwise.)
-        const COURSE: &[(Kind, &str)] = &[
+        // Lifecycle Events of Jobs and CronJobs. No other line mentions the Jobs that a CronJob creates.
+        const JOB_REASONS: &[(Kind, &str)] = &[
             (Kind::Job, "Completed"),
             (Kind::Job, "Suspended"),
             (Kind::Job, "Resumed"),
             (Kind::CronJob, "SuccessfulCreate"),
             (Kind::CronJob, "JobAlreadyActive"),
         ];
-        let Some((kind, key)) = &told.object else { return };
-        let reason = field(told, "reason");
-        let memo = (*kind == Kind::Pod).then(|| self.memo(key, told, seen));
-        // A probe that fails before the first success is how every pod begins, and after SIGTERM
-        // how it ends.
-        let routine = memo.as_ref().is_some_and(|memo| !memo.ready || memo.leaving);
-        if memo.as_ref().is_some_and(|memo| memo.of_machine) {
+        let Some((kind, key)) = &fact.object else { return };
+        let reason = field(fact, "reason");
+        let tracked = (*kind == Kind::Pod).then(|| self.track_pod(key, fact, observation));
+        // Probe failures are normal before the first success and after SIGTERM.
+        let routine = tracked.as_ref().is_some_and(|tracked| !tracked.ready || tracked.terminating);
+        if tracked.as_ref().is_some_and(|tracked| tracked.is_system) {
             return;
         }
-        // No warning upstream, and said again at every look.
-        let no_machine = reason == "NotTriggerScaleUp";
-        let warning = (field(told, "type") == "Warning" || no_machine)
-            && !SAID_ELSEWHERE.contains(&reason)
+        // Upstream this is not a warning, and it is repeated on every scan.
+        let no_scale_up = reason == "NotTriggerScaleUp";
+        let warning = (field(fact, "type") == "Warning" || no_scale_up)
+            && !REDUNDANT_REASONS.contains(&reason)
             && !(routine && reason == "Unhealthy");
-        if !warning && !TURNS.contains(&reason) && !COURSE.contains(&(*kind, reason)) {
+        if !warning && !NOTABLE_REASONS.contains(&reason) && !JOB_REASONS.contains(&(*kind, reason))
+        {
             return;
         }
-        let Some(message) = self.with_pull_error(key, field(told, "message")) else { return };
-        let owner = memo.map_or_else(|| object(*kind, key), |memo| memo.owner);
-        // "Readiness probe failed": how exactly may differ from time to time.
-        let words = field(told, "message").split(':').next().unwrap_or_default();
-        let news = (owner.clone(), format!("{reason} {words}"));
-        let last = self.events.insert(news, at).filter(|_| warning);
-        if last.is_some_and(|last| at > last + QUIET && at.since(last) < NEWS_AFTER) {
+        let Some(message) = self.with_pull_error(key, field(fact, "message")) else { return };
+        let owner = tracked.map_or_else(|| object(*kind, key), |tracked| tracked.owner);
+        // Compare only the prefix, such as "Readiness probe failed", because the details vary.
+        let prefix = field(fact, "message").split(':').next().unwrap_or_default();
+        let dedup_key = (owner.clone(), format!("{reason} {prefix}"));
+        let last = self.events.insert(dedup_key, at).filter(|_| warning);
+        if last.is_some_and(|last| {
+            at > last + GROUP_IDLE_TIMEOUT && at.since(last) < EVENT_DEDUP_WINDOW
+        }) {
             return;
         }
         if reason == "TaintManagerEviction" {
-            // The Event about a timer that was stopped has the same reason. It ends no pod, and
-            // what stopped it is told by itself.
-            if field(told, "message").starts_with("Marking for deletion") {
-                self.add(page, at, Group::Evicted, (owner, String::new()));
+            // The Event for a canceled eviction has the same reason. It deletes no pod, and its cause is
+            // reported separately.
+            if field(fact, "message").starts_with("Marking for deletion") {
+                self.add_member(buffer, at, FactGroupKey::Evicted, (owner, String::new()));
             }
             return;
         }
-        if warning && self.repeats.folds(page, (at, Tone::Warning), (reason.to_owned(), &owner)) {
+        if warning
+            && self.repeats.try_collapse(buffer, (at, Tone::Warning), (reason.to_owned(), &owner))
+        {
             return;
         }
         let tone = if warning { "Warning" } else { "" };
-        let group = Group::Event(owner, reason.to_owned(), tone.to_owned());
-        self.add(page, at, group, (key.name.to_string(), message));
+        let group = FactGroupKey::Event(owner, reason.to_owned(), tone.to_owned());
+        self.add_member(buffer, at, group, (key.name.to_string(), message));
     }
 
-    /// Forgets the Events whose repetition would be news again.
+    /// Removes the Events that are older than the deduplication window.
     pub(super) fn forget_old_events(&mut self, now: SimTime) {
-        self.events.retain(|_, last| now.since(*last) < NEWS_AFTER);
+        self.events.retain(|_, last| now.since(*last) < EVENT_DEDUP_WINDOW);
     }
 
-    /// The message of an Event. A failed pull causes three Events: the last one is told, with the error of the
-    /// first.
+    /// Returns an Event's message. A failed pull causes three Events: only the last is reported, with the
+    /// error from the first.
     fn with_pull_error(&mut self, pod: &ObjectKey, message: &str) -> Option<String> {
-        let Some(memo) = self.pods.get_mut(pod) else { return Some(message.to_owned()) };
+        let Some(tracked) = self.pods.get_mut(pod) else { return Some(message.to_owned()) };
         if message.contains("Failed to pull image") {
-            memo.pull_error = Some(message.to_owned());
+            tracked.pull_error = Some(message.to_owned());
             return None;
         }
-        match &memo.pull_error {
+        match &tracked.pull_error {
             Some(_) if message.ends_with("Error: ErrImagePull") => None,
             Some(error) if message.ends_with("Error: ImagePullBackOff") => {
                 Some(format!("ImagePullBackOff: {error}"))
@@ -428,45 +479,65 @@ impl Folder {
         }
     }
 
-    fn add(&mut self, page: &mut Page, at: SimTime, group: Group, (name, about): (String, String)) {
-        self.grow(page, at, group).members.insert(name, about);
+    fn add_member(
+        &mut self,
+        buffer: &mut OrderedLineBuffer,
+        at: SimTime,
+        group: FactGroupKey,
+        (name, detail): (String, String),
+    ) {
+        self.touch_group(buffer, at, group).members.insert(name, detail);
     }
 
-    fn change(&mut self, page: &mut Page, at: SimTime, group: Group, (from, to): (String, String)) {
-        let grown = self.grow(page, at, group);
-        if grown.from.is_empty() {
-            grown.from = from;
+    fn record_transition(
+        &mut self,
+        buffer: &mut OrderedLineBuffer,
+        at: SimTime,
+        group: FactGroupKey,
+        (from, to): (String, String),
+    ) {
+        let state = self.touch_group(buffer, at, group);
+        if state.from.is_empty() {
+            state.from = from;
         }
-        grown.to = to;
+        state.to = to;
     }
 
-    fn grow(&mut self, page: &mut Page, at: SimTime, group: Group) -> &mut Grown {
-        let grown = self.groups.entry(group).or_insert_with(|| Grown::new(page.keep(), at));
-        grown.last = at;
-        grown
+    fn touch_group(
+        &mut self,
+        buffer: &mut OrderedLineBuffer,
+        at: SimTime,
+        group: FactGroupKey,
+    ) -> &mut FactGroup {
+        let state =
+            self.groups.entry(group).or_insert_with(|| FactGroup::new(buffer.reserve(), at));
+        state.last = at;
+        state
     }
 
-    /// Finishes every group that has not grown for a while before `now`.
-    pub(super) fn settle(&mut self, page: &mut Page, now: SimTime) {
-        if now.since(self.looked) < LOOK_EVERY {
+    /// Closes the groups that are idle or too old at `now`.
+    pub(super) fn flush_expired(&mut self, buffer: &mut OrderedLineBuffer, now: SimTime) {
+        if now.since(self.last_flush) < FLUSH_INTERVAL {
             return;
         }
-        self.looked = now;
-        let over =
-            |grown: &Grown| now.since(grown.last) > QUIET || now.since(grown.began) > LONGEST;
-        let done: Vec<Group> = self
+        self.last_flush = now;
+        let is_expired = |state: &FactGroup| {
+            now.since(state.last) > GROUP_IDLE_TIMEOUT
+                || now.since(state.started_at) > MAX_GROUP_AGE
+        };
+        let done: Vec<FactGroupKey> = self
             .groups
             .iter()
-            .filter(|(_, grown)| over(grown))
+            .filter(|(_, state)| is_expired(state))
             .map(|(group, _)| group.clone())
             .collect();
         for group in done {
-            if let Some(grown) = self.groups.remove(&group) {
-                let line = grown.line(self.lang, &group);
-                page.fill(grown.place, line);
+            if let Some(state) = self.groups.remove(&group) {
+                let line = state.line(self.lang, &group);
+                buffer.fill(state.slot, line);
             }
         }
-        self.losses.settle(page, now);
-        self.repeats.settle(page, now, self.lang);
+        self.losses.flush_expired(buffer, now);
+        self.repeats.flush_expired(buffer, now, self.lang);
     }
 }

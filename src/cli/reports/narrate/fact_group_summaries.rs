@@ -1,4 +1,4 @@
-//! Growing groups of facts, and the summary line of each.
+//! Groups of related facts, and their summary lines.
 
 use crate::kernel::Span;
 use crate::kernel::{OrderedMap, OrderedSet, SimTime};
@@ -6,17 +6,16 @@ use crate::texts::Key as _;
 use crate::texts::Lang;
 use crate::texts::narration::Narration;
 
-use super::ordered_line_buffer::{Line, Place};
+use super::ordered_line_buffer::{LineSlot, NarrationLine};
 use crate::narration::{Tone, number_format};
 
-/// A line says when its last member came if it came so much later than the first.
-const SPREAD: Span = Span::secs(1);
-/// So many names of nodes stand in a line; the others are counted.
-const NAMES_MAX: usize = 4;
+/// A line includes the time of its last member if that is at least this long after the first.
+const MIN_REPORTED_SPREAD: Span = Span::secs(1);
+const MAX_LISTED_NAMES: usize = 4;
 
-/// What a group is about.
+/// Identifies a group of facts.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub(super) enum Group {
+pub(super) enum FactGroupKey {
     Nodes,
     Created(String),
     Ready(String),
@@ -35,25 +34,24 @@ pub(super) enum Group {
     Event(String, String, String),
 }
 
-/// A group that grows.
+/// The facts that a group has collected so far.
 #[derive(Clone, Debug)]
-pub(super) struct Grown {
-    pub(super) place: Place,
-    pub(super) began: SimTime,
+pub(super) struct FactGroup {
+    pub(super) slot: LineSlot,
+    pub(super) started_at: SimTime,
     pub(super) last: SimTime,
-    /// Members: name, and something about it (a node, a number).
+    /// Each member's name with a detail, such as its node.
     pub(super) members: OrderedMap<String, String>,
-    /// The first and the last of two values.
+    /// The initial value of a changing quantity. `to` is the latest.
     pub(super) from: String,
     pub(super) to: String,
 }
 
-impl Grown {
-    /// A group that begins.
-    pub(super) fn new(place: Place, at: SimTime) -> Self {
-        Grown {
-            place,
-            began: at,
+impl FactGroup {
+    pub(super) fn new(slot: LineSlot, at: SimTime) -> Self {
+        FactGroup {
+            slot,
+            started_at: at,
             last: at,
             members: OrderedMap::new(),
             from: String::new(),
@@ -61,52 +59,66 @@ impl Grown {
         }
     }
 
-    /// The line of the finished group; none when nothing changed in the end.
-    pub(super) fn line(&self, lang: Lang, group: &Group) -> Option<Line> {
-        let (tone, text) = words(lang, group, self)?;
-        Some(Line { at: self.began, tone, text, note: String::new() })
+    /// The summary line, or `None` if there was no net change.
+    pub(super) fn line(&self, lang: Lang, group: &FactGroupKey) -> Option<NarrationLine> {
+        let (tone, text) = summarize(lang, group, self)?;
+        Some(NarrationLine { at: self.started_at, tone, text, note: String::new() })
     }
 }
 
-fn words(lang: Lang, group: &Group, grown: &Grown) -> Option<(Tone, String)> {
+fn summarize(lang: Lang, group: &FactGroupKey, state: &FactGroup) -> Option<(Tone, String)> {
     Some(match group {
-        Group::Rollout(_) => (Tone::Neutral, grown.to.clone()),
-        Group::Endpoints(service) => endpoints(lang, service, grown)?,
-        Group::Nodes => nodes(lang, grown),
-        Group::Rules => rules(lang, grown),
-        Group::Evicted => {
-            let workloads = names(lang, grown.members.keys().map(String::as_str));
+        FactGroupKey::Rollout(_) => (Tone::Neutral, state.to.clone()),
+        FactGroupKey::Endpoints(service) => endpoints_summary(lang, service, state)?,
+        FactGroupKey::Nodes => nodes_summary(lang, state),
+        FactGroupKey::Rules => rules_summary(lang, state),
+        FactGroupKey::Evicted => {
+            let workloads = format_name_list(lang, state.members.keys().map(String::as_str));
             (Tone::Warning, Narration::Evicted.fill(lang, &[("workloads", workloads)]))
         }
-        Group::Event(owner, reason, kind) => event_line(lang, (owner, reason), kind, grown),
-        Group::Created(owner) => pods(lang, (Tone::Neutral, Narration::PodsCreated), owner, grown),
-        Group::Ready(owner) => pods(lang, (Tone::Good, Narration::PodsReady), owner, grown),
-        Group::Unready(owner) => pods(lang, (Tone::Warning, Narration::PodsUnready), owner, grown),
-        Group::Terminating(owner) => {
-            pods(lang, (Tone::Neutral, Narration::PodsTerminating), owner, grown)
+        FactGroupKey::Event(owner, reason, kind) => event_line(lang, (owner, reason), kind, state),
+        FactGroupKey::Created(owner) => {
+            pods_summary(lang, (Tone::Neutral, Narration::PodsCreated), owner, state)
         }
-        Group::Deleted(owner) => pods(lang, (Tone::Neutral, Narration::PodsDeleted), owner, grown),
-        Group::Restarted(owner, why) => {
+        FactGroupKey::Ready(owner) => {
+            pods_summary(lang, (Tone::Good, Narration::PodsReady), owner, state)
+        }
+        FactGroupKey::Unready(owner) => {
+            pods_summary(lang, (Tone::Warning, Narration::PodsUnready), owner, state)
+        }
+        FactGroupKey::Terminating(owner) => {
+            pods_summary(lang, (Tone::Neutral, Narration::PodsTerminating), owner, state)
+        }
+        FactGroupKey::Deleted(owner) => {
+            pods_summary(lang, (Tone::Neutral, Narration::PodsDeleted), owner, state)
+        }
+        FactGroupKey::Restarted(owner, reason) => {
             let key = (Tone::Warning, Narration::PodsRestarted);
-            pods_because(lang, key, (owner, why), grown)
+            pods_summary_with_reason(lang, key, (owner, reason), state)
         }
-        Group::Files(owner, source) => {
-            pods_because(lang, (Tone::Neutral, Narration::PodsFiles), (owner, source), grown)
-        }
-        Group::Waits(owner, service) => {
-            pods_because(lang, (Tone::Warning, Narration::PodsWait), (owner, service), grown)
-        }
-        Group::Ended(owner, phase) => {
+        FactGroupKey::Files(owner, source) => pods_summary_with_reason(
+            lang,
+            (Tone::Neutral, Narration::PodsFiles),
+            (owner, source),
+            state,
+        ),
+        FactGroupKey::Waits(owner, service) => pods_summary_with_reason(
+            lang,
+            (Tone::Warning, Narration::PodsWait),
+            (owner, service),
+            state,
+        ),
+        FactGroupKey::Ended(owner, phase) => {
             let tone = if phase == "Failed" { Tone::Bad } else { Tone::Neutral };
             let args = [
                 ("workload", owner.clone()),
-                ("count", grown.members.len().to_string()),
+                ("count", state.members.len().to_string()),
                 ("phase", phase.clone()),
             ];
             (tone, Narration::PodsFailed.fill(lang, &args))
         }
-        Group::Unschedulable(owner, message) => {
-            let count = grown.members.len().to_string();
+        FactGroupKey::Unschedulable(owner, message) => {
+            let count = state.members.len().to_string();
             let args =
                 [("workload", owner.clone()), ("count", count), ("message", message.clone())];
             (Tone::Warning, Narration::PodsUnschedulable.fill(lang, &args))
@@ -114,68 +126,75 @@ fn words(lang: Lang, group: &Group, grown: &Grown) -> Option<(Tone, String)> {
     })
 }
 
-fn pods(lang: Lang, key: (Tone, Narration), owner: &str, grown: &Grown) -> (Tone, String) {
-    pods_because(lang, key, (owner, ""), grown)
+fn pods_summary(
+    lang: Lang,
+    key: (Tone, Narration),
+    owner: &str,
+    state: &FactGroup,
+) -> (Tone, String) {
+    pods_summary_with_reason(lang, key, (owner, ""), state)
 }
 
-fn pods_because(
+fn pods_summary_with_reason(
     lang: Lang,
     (tone, key): (Tone, Narration),
-    (owner, why): (&str, &str),
-    grown: &Grown,
+    (owner, reason): (&str, &str),
+    state: &FactGroup,
 ) -> (Tone, String) {
     let nodes: OrderedSet<&str> =
-        grown.members.values().map(String::as_str).filter(|node| !node.is_empty()).collect();
+        state.members.values().map(String::as_str).filter(|node| !node.is_empty()).collect();
     let nodes = if nodes.is_empty() {
         Narration::NoNode.text(lang).to_owned()
     } else {
-        names(lang, nodes.into_iter())
+        format_name_list(lang, nodes.into_iter())
     };
     let args = [
         ("workload", owner.to_owned()),
-        ("count", grown.members.len().to_string()),
+        ("count", state.members.len().to_string()),
         ("nodes", nodes),
-        ("why", why.to_owned()),
+        ("why", reason.to_owned()),
     ];
     let text = key.fill(lang, &args);
-    if grown.members.len() == 1 || grown.last.since(grown.began) < SPREAD {
+    if state.members.len() == 1 || state.last.since(state.started_at) < MIN_REPORTED_SPREAD {
         return (tone, text);
     }
-    let args = [("text", text), ("at", number_format::moment(lang, grown.last))];
+    let args = [("text", text), ("at", number_format::moment(lang, state.last))];
     (tone, Narration::LastAt.fill(lang, &args))
 }
 
-fn endpoints(lang: Lang, service: &str, grown: &Grown) -> Option<(Tone, String)> {
-    if grown.from == grown.to {
+fn endpoints_summary(lang: Lang, service: &str, state: &FactGroup) -> Option<(Tone, String)> {
+    if state.from == state.to {
         return None;
     }
     let number = |text: &str| text.parse::<u64>().unwrap_or(0);
-    let tone = if number(&grown.to) < number(&grown.from) { Tone::Warning } else { Tone::Good };
+    let tone = if number(&state.to) < number(&state.from) { Tone::Warning } else { Tone::Good };
     let args =
-        [("service", service.to_owned()), ("from", grown.from.clone()), ("to", grown.to.clone())];
+        [("service", service.to_owned()), ("from", state.from.clone()), ("to", state.to.clone())];
     let text = Narration::EndpointsChanged.fill(lang, &args);
-    if grown.members.is_empty() {
+    if state.members.is_empty() {
         return Some((tone, text));
     }
-    let args = [("text", text), ("count", grown.members.len().to_string())];
+    let args = [("text", text), ("count", state.members.len().to_string())];
     Some((tone, Narration::WithRules.fill(lang, &args)))
 }
 
-fn nodes(lang: Lang, grown: &Grown) -> (Tone, String) {
-    let list = names(lang, grown.members.keys().map(String::as_str));
-    if grown.members.len() == 1 {
+fn nodes_summary(lang: Lang, state: &FactGroup) -> (Tone, String) {
+    let list = format_name_list(lang, state.members.keys().map(String::as_str));
+    if state.members.len() == 1 {
         return (Tone::Good, Narration::NodeReady.fill(lang, &[("node", list)]));
     }
-    let args = [("count", grown.members.len().to_string()), ("names", list)];
+    let args = [("count", state.members.len().to_string()), ("names", list)];
     (Tone::Good, Narration::NodesReady.fill(lang, &args))
 }
 
-fn rules(lang: Lang, grown: &Grown) -> (Tone, String) {
-    let nodes: OrderedSet<&String> = grown.members.values().collect();
+fn rules_summary(lang: Lang, state: &FactGroup) -> (Tone, String) {
+    let nodes: OrderedSet<&String> = state.members.values().collect();
     let services: OrderedSet<&str> =
-        grown.members.keys().filter_map(|member| Some(member.split_once(' ')?.1)).collect();
-    let args =
-        [("count", nodes.len().to_string()), ("services", names(lang, services.into_iter()))];
+        state.members.keys().filter_map(|member| Some(member.split_once(' ')?.1)).collect();
+    let args = [
+        ("count", nodes.len().to_string()),
+        ("services", format_name_list(lang, services.into_iter())),
+    ];
     (Tone::Faint, Narration::ProxyRules.fill(lang, &args))
 }
 
@@ -183,28 +202,28 @@ fn event_line(
     lang: Lang,
     (owner, reason): (&str, &str),
     kind: &str,
-    grown: &Grown,
+    state: &FactGroup,
 ) -> (Tone, String) {
     let tone = if kind == "Warning" { Tone::Warning } else { Tone::Neutral };
-    let message = grown.members.values().next().cloned().unwrap_or_default();
+    let message = state.members.values().next().cloned().unwrap_or_default();
     let args = [
         ("object", owner.to_owned()),
         ("reason", reason.to_owned()),
-        ("count", grown.members.len().to_string()),
+        ("count", state.members.len().to_string()),
         ("message", message),
     ];
-    let key = if grown.members.len() == 1 { Narration::EventTold } else { Narration::EventMany };
+    let key = if state.members.len() == 1 { Narration::EventTold } else { Narration::EventMany };
     (tone, key.fill(lang, &args))
 }
 
-/// A few names, and how many more there are.
-pub(super) fn names<'n>(lang: Lang, all: impl Iterator<Item = &'n str>) -> String {
-    let all: Vec<&str> = all.collect();
-    let shown = all.iter().take(NAMES_MAX).copied().collect::<Vec<_>>().join(", ");
-    match all.len().saturating_sub(NAMES_MAX) {
-        0 => shown,
-        more => {
-            format!("{shown} {}", Narration::AndMore.fill(lang, &[("count", more.to_string())]))
+/// Lists the first few names and counts the rest.
+pub(super) fn format_name_list<'n>(lang: Lang, names: impl Iterator<Item = &'n str>) -> String {
+    let names: Vec<&str> = names.collect();
+    let listed = names.iter().take(MAX_LISTED_NAMES).copied().collect::<Vec<_>>().join(", ");
+    match names.len().saturating_sub(MAX_LISTED_NAMES) {
+        0 => listed,
+        omitted => {
+            format!("{listed} {}", Narration::AndMore.fill(lang, &[("count", omitted.to_string())]))
         }
     }
 }
@@ -214,9 +233,9 @@ mod tests {
     use super::*;
 
     #[test]
-    fn long_lists_are_counted() {
-        let all = ["n1", "n2", "n3", "n4", "n5", "n6"];
-        assert_eq!(names(Lang::Tr, all.into_iter()), "n1, n2, n3, n4 ve 2 tane daha");
-        assert_eq!(names(Lang::Tr, all.into_iter().take(2)), "n1, n2");
+    fn long_name_lists_are_truncated_with_a_count() {
+        let names = ["n1", "n2", "n3", "n4", "n5", "n6"];
+        assert_eq!(format_name_list(Lang::Tr, names.into_iter()), "n1, n2, n3, n4 ve 2 tane daha");
+        assert_eq!(format_name_list(Lang::Tr, names.into_iter().take(2)), "n1, n2");
     }
 }

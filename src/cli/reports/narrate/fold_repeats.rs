@@ -1,64 +1,69 @@
-//! Folds the same news about many objects: the first few get a line each, the others share one.
+//! Collapses the same change to many objects: the first few get a line each, and the rest share one.
 
 use crate::kernel::{OrderedMap, OrderedSet, SimTime, Span};
 use crate::narration::Tone;
 use crate::texts::narration::Summary;
 use crate::texts::{Key as _, Lang};
 
-use super::fact_group_summaries::names;
-use super::ordered_line_buffer::{Line, Page, Place};
+use super::fact_group_summaries::format_name_list;
+use super::ordered_line_buffer::{LineSlot, NarrationLine, OrderedLineBuffer};
 
-/// So many objects of a series get a line of their own.
-const TOLD_MAX: usize = 5;
+/// The number of objects in a series that get their own line.
+const MAX_SEPARATE_LINES: usize = 5;
 /// A series ends after this pause; the node controller taints one node every ten seconds.
-const PAUSE: Span = Span::secs(15);
+const IDLE_TIMEOUT: Span = Span::secs(15);
 
-/// The series that are going on, by what they report.
+/// The active series, keyed by the change that they report.
 #[derive(Debug, Default)]
-pub(super) struct Repeats(OrderedMap<String, Series>);
+pub(super) struct RepeatCollapser(OrderedMap<String, RepeatSeries>);
 
 #[derive(Debug, Default)]
-struct Series {
+struct RepeatSeries {
     last: SimTime,
-    told: OrderedSet<String>,
-    folded: OrderedSet<String>,
-    /// The place, the moment and the tone of the shared line.
-    line: Option<(Place, SimTime, Tone)>,
+    reported: OrderedSet<String>,
+    collapsed: OrderedSet<String>,
+    /// The buffer slot, time and tone of the shared line.
+    line: Option<(LineSlot, SimTime, Tone)>,
 }
 
-impl Repeats {
-    /// Whether the news `what` about the object `name` goes into a shared line, and so needs none of its own.
-    pub(super) fn folds(
+impl RepeatCollapser {
+    /// Records a change to the object `name`. Returns `true` if it was added to a shared line.
+    pub(super) fn try_collapse(
         &mut self,
-        page: &mut Page,
+        buffer: &mut OrderedLineBuffer,
         (at, tone): (SimTime, Tone),
-        (what, name): (String, &str),
+        (change, name): (String, &str),
     ) -> bool {
-        let series = self.0.entry(what).or_default();
+        let series = self.0.entry(change).or_default();
         series.last = at;
-        if series.told.len() < TOLD_MAX || series.told.contains(name) {
-            series.told.insert(name.to_owned());
+        if series.reported.len() < MAX_SEPARATE_LINES || series.reported.contains(name) {
+            series.reported.insert(name.to_owned());
             return false;
         }
-        series.folded.insert(name.to_owned());
-        series.line.get_or_insert_with(|| (page.keep(), at, tone));
+        series.collapsed.insert(name.to_owned());
+        series.line.get_or_insert_with(|| (buffer.reserve(), at, tone));
         true
     }
 
     /// Writes the shared line of every series that has ended by `now`.
-    pub(super) fn settle(&mut self, page: &mut Page, now: SimTime, lang: Lang) {
-        self.0.retain(|what, series| {
-            let goes_on = now.since(series.last) <= PAUSE;
-            if let Some((place, at, tone)) = series.line.filter(|_| !goes_on) {
+    pub(super) fn flush_expired(
+        &mut self,
+        buffer: &mut OrderedLineBuffer,
+        now: SimTime,
+        lang: Lang,
+    ) {
+        self.0.retain(|change, series| {
+            let is_active = now.since(series.last) <= IDLE_TIMEOUT;
+            if let Some((slot, at, tone)) = series.line.filter(|_| !is_active) {
                 let args = [
-                    ("count", series.folded.len().to_string()),
-                    ("what", what.clone()),
-                    ("names", names(lang, series.folded.iter().map(String::as_str))),
+                    ("count", series.collapsed.len().to_string()),
+                    ("what", change.clone()),
+                    ("names", format_name_list(lang, series.collapsed.iter().map(String::as_str))),
                 ];
                 let text = Summary::SameFor.fill(lang, &args);
-                page.fill(place, Some(Line { at, tone, text, note: String::new() }));
+                buffer.fill(slot, Some(NarrationLine { at, tone, text, note: String::new() }));
             }
-            goes_on
+            is_active
         });
     }
 }

@@ -7,119 +7,122 @@ use crate::texts::Key as _;
 use crate::texts::Lang;
 use crate::texts::narration::Narration;
 
-use super::ordered_line_buffer::{Line, Page, Place};
+use super::ordered_line_buffer::{LineSlot, NarrationLine, OrderedLineBuffer};
 use crate::narration::fact_sentence::why_lost;
 use crate::narration::{Tone, number_format};
 
-/// Lost requests stopped when none was lost for so long.
-const SERVED_AGAIN: Span = Span::secs(5);
-/// Where requests are rare, so many usual gaps must pass without one that is lost.
-const GAPS: u64 = 12;
-/// Losses that return sooner than this are told together.
-const RELAPSE: Span = Span::secs(60);
+/// The minimum time without a loss after which an episode has ended.
+const MIN_RECOVERY_TIME: Span = Span::secs(5);
+/// At low request rates, this many average intervals must pass without a loss.
+const RECOVERY_GAPS: u64 = 12;
+/// Losses that recur within this time are reported together.
+const RECURRENCE_WINDOW: Span = Span::secs(60);
 
-/// Requests that are being lost.
+/// A period in which a Service loses requests.
 #[derive(Clone, Debug)]
-struct Losing {
+struct LossEpisode {
     from: SimTime,
     last: SimTime,
     count: u64,
-    /// For losses that return: the place of their one line, and how often they returned.
-    again: Option<(Place, u64)>,
-    /// Whether its end was told.
-    over: bool,
+    /// For recurring losses, the slot of their summary line and the number of recurrences.
+    recurrence: Option<(LineSlot, u64)>,
+    /// Whether the end of the episode was reported.
+    is_closed: bool,
 }
 
-/// The Services that lose requests.
-pub(super) struct Losses {
+/// Tracks the loss episodes of each Service.
+pub(super) struct RequestLossTracker {
     lang: Lang,
-    losing: OrderedMap<String, Losing>,
+    episodes: OrderedMap<String, LossEpisode>,
 }
 
-impl Losses {
-    /// Nothing is lost yet.
+impl RequestLossTracker {
     pub(super) fn new(lang: Lang) -> Self {
-        Losses { lang, losing: OrderedMap::new() }
+        RequestLossTracker { lang, episodes: OrderedMap::new() }
     }
 
-    /// One more request is lost.
-    pub(super) fn lost(
+    pub(super) fn record_loss(
         &mut self,
-        page: &mut Page,
+        buffer: &mut OrderedLineBuffer,
         at: SimTime,
-        (told, service): (&FactFields, String),
+        (fact, service): (&FactFields, String),
     ) {
-        if let Some(losing) = self.losing.get_mut(&service) {
-            if losing.over {
-                // The story was told to its end, but it goes on: one line for all that follows.
-                *losing = Losing { again: Some((page.keep(), 0)), ..Losing::new(at) };
+        if let Some(episode) = self.episodes.get_mut(&service) {
+            if episode.is_closed {
+                // Losses resumed after the end was reported. Summarize all further ones in one line.
+                *episode =
+                    LossEpisode { recurrence: Some((buffer.reserve(), 0)), ..LossEpisode::new(at) };
             }
-            if at.since(losing.last) > losing.silence() || losing.count == 0 {
-                losing.again = losing.again.map(|(place, times)| (place, times + 1));
+            if at.since(episode.last) > episode.recovery_time() || episode.count == 0 {
+                episode.recurrence = episode.recurrence.map(|(slot, times)| (slot, times + 1));
             }
-            losing.last = at;
-            losing.count += 1;
+            episode.last = at;
+            episode.count += 1;
             return;
         }
-        let why = why_lost(told, self.lang);
-        let args = [("service", service.clone()), ("why", why)];
+        let reason = why_lost(fact, self.lang);
+        let args = [("service", service.clone()), ("why", reason)];
         let text = Narration::RequestsLost.fill(self.lang, &args);
-        page.put(Line { at, tone: Tone::Bad, text, note: String::new() });
-        self.losing.insert(service, Losing { count: 1, ..Losing::new(at) });
+        buffer.push(NarrationLine { at, tone: Tone::Bad, text, note: String::new() });
+        self.episodes.insert(service, LossEpisode { count: 1, ..LossEpisode::new(at) });
     }
 
-    /// Ends every story that has been quiet for long enough before `now`.
-    pub(super) fn settle(&mut self, page: &mut Page, now: SimTime) {
+    /// Closes every episode that has been idle for long enough at `now`.
+    pub(super) fn flush_expired(&mut self, buffer: &mut OrderedLineBuffer, now: SimTime) {
         let lang = self.lang;
-        let end = now == SimTime::MAX;
-        for (service, losing) in &mut self.losing {
-            let quiet = now.since(losing.last);
-            if losing.over || !end && quiet <= losing.patience() {
+        let is_final = now == SimTime::MAX;
+        for (service, episode) in &mut self.episodes {
+            let idle = now.since(episode.last);
+            if episode.is_closed || !is_final && idle <= episode.idle_timeout() {
                 continue;
             }
-            losing.over = true;
+            episode.is_closed = true;
             let args = [
                 ("service", service.clone()),
-                ("count", number_format::count(lang, losing.count)),
-                ("from", number_format::moment(lang, losing.from)),
-                ("to", number_format::moment(lang, losing.last)),
-                ("times", losing.again.map_or(1, |(_, times)| times).to_string()),
+                ("count", number_format::count(lang, episode.count)),
+                ("from", number_format::moment(lang, episode.from)),
+                ("to", number_format::moment(lang, episode.last)),
+                ("times", episode.recurrence.map_or(1, |(_, times)| times).to_string()),
             ];
-            let line = |at, tone, key: Narration| Line {
+            let line = |at, tone, key: Narration| NarrationLine {
                 at,
                 tone,
                 text: key.fill(lang, &args),
                 note: String::new(),
             };
-            match losing.again {
-                Some((place, _)) => {
-                    let again = line(losing.from, Tone::Warning, Narration::RequestsLostAgain);
-                    page.fill(place, Some(again));
+            match episode.recurrence {
+                Some((slot, _)) => {
+                    let summary = line(episode.from, Tone::Warning, Narration::RequestsLostAgain);
+                    buffer.fill(slot, Some(summary));
                 }
-                None if end => page.put(line(losing.last, Tone::Bad, Narration::RequestsStillLost)),
+                None if is_final => {
+                    buffer.push(line(episode.last, Tone::Bad, Narration::RequestsStillLost))
+                }
                 None => {
-                    let at = losing.last + losing.silence();
-                    page.put(line(at, Tone::Good, Narration::RequestsServed));
+                    let at = episode.last + episode.recovery_time();
+                    buffer.push(line(at, Tone::Good, Narration::RequestsServed));
                 }
             }
         }
-        self.losing.retain(|_, losing| !losing.over || now.since(losing.last) <= RELAPSE);
+        self.episodes.retain(|_, episode| {
+            !episode.is_closed || now.since(episode.last) <= RECURRENCE_WINDOW
+        });
     }
 }
 
-impl Losing {
+impl LossEpisode {
     fn new(at: SimTime) -> Self {
-        Losing { from: at, last: at, count: 0, again: None, over: false }
+        LossEpisode { from: at, last: at, count: 0, recurrence: None, is_closed: false }
     }
 
-    /// How long it must be quiet until the story is over.
-    fn patience(&self) -> Span {
-        if self.again.is_some() { RELAPSE } else { self.silence() }
+    /// The time without losses after which the episode is closed.
+    fn idle_timeout(&self) -> Span {
+        if self.recurrence.is_some() { RECURRENCE_WINDOW } else { self.recovery_time() }
     }
 
-    /// Silence says something only when it is much longer than the time between two requests.
-    fn silence(&self) -> Span {
+    /// A pause indicates recovery only if it is much longer than the interval between requests.
+    fn recovery_time(&self) -> Span {
         let gap = self.last.since(self.from).scaled(1, self.count.saturating_sub(1).max(1));
-        gap.saturating_mul(GAPS).max(SERVED_AGAIN)
+        gap.saturating_mul(RECOVERY_GAPS).max(MIN_RECOVERY_TIME)
     }
 }

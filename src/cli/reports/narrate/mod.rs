@@ -1,17 +1,16 @@
 //! The narrator: prints the facts of a run as a human-readable timeline.
 //!
-//! Without `--verbose`, routine is folded (three pods of one Deployment that become ready within
-//! a moment are one line) and what only repeats another line is left out. With it, every fact is
-//! a line.
+//! Without `--verbose`, routine facts are aggregated (three pods of a Deployment that become ready together
+//! are one line) and redundant ones are omitted. With it, every fact gets a line.
 //!
-//! | file | what lives there |
+//! | file | contents |
 //! |---|---|
-//! | `ordered_line_buffer` | lines in the order of time, though some are still growing |
-//! | `aggregate_facts` | which facts are told, and which belong together |
-//! | `fact_group_summaries` | groups that grow, and the one line that each becomes |
-//! | `pod_tracking` | what is remembered of pods |
-//! | `fold_repeats` | the same news about many objects |
-//! | `lost_requests` | lost requests as stories with a beginning and an end |
+//! | `ordered_line_buffer` | keeps lines in time order while some are incomplete |
+//! | `aggregate_facts` | selects and groups the facts to report |
+//! | `fact_group_summaries` | groups of facts and their summary lines |
+//! | `pod_tracking` | the tracked state of pods |
+//! | `fold_repeats` | collapses the same change to many objects |
+//! | `lost_requests` | episodes of lost requests |
 
 mod aggregate_facts;
 mod fact_group_summaries;
@@ -31,14 +30,13 @@ use crate::scenario::Plan;
 use crate::wire::Note;
 
 use crate::cli::number_format;
-use crate::cli::output::console::{Paint, Screen};
-use crate::cli::run_playback_loop::Reader;
+use crate::cli::output::console::{CliScreen, Paint};
+use crate::cli::run_playback_loop::RunReader;
 
-use aggregate_facts::Folder;
-use ordered_line_buffer::{Line, Page};
+use aggregate_facts::FactAggregator;
+use ordered_line_buffer::{NarrationLine, OrderedLineBuffer};
 
-/// The colour of a mood.
-fn paint(tone: Tone) -> Paint {
+fn tone_style(tone: Tone) -> Paint {
     match tone {
         Tone::Good | Tone::Lead => Paint::Good,
         Tone::Neutral => Paint::Plain,
@@ -49,81 +47,81 @@ fn paint(tone: Tone) -> Paint {
     }
 }
 
-/// Tells a run on a screen.
+/// Prints the timeline of a run.
 pub(in crate::cli) struct Narrator<'s> {
-    screen: &'s mut Screen,
-    page: Page,
-    folder: Folder,
+    screen: &'s mut CliScreen,
+    buffer: OrderedLineBuffer,
+    aggregator: FactAggregator,
 }
 
 impl<'s> Narrator<'s> {
-    /// A narrator of a run of `plan`.
-    pub(in crate::cli) fn new(screen: &'s mut Screen, plan: &Plan) -> Self {
-        let folder = Folder::new(screen.lang, plan);
-        Narrator { screen, page: Page::default(), folder }
+    pub(in crate::cli) fn new(screen: &'s mut CliScreen, plan: &Plan) -> Self {
+        let aggregator = FactAggregator::new(screen.lang, plan);
+        Narrator { screen, buffer: OrderedLineBuffer::default(), aggregator }
     }
 
-    /// Everything that still grows is finished.
+    /// Closes all open groups and prints the remaining lines.
     pub(in crate::cli) fn finish(&mut self) {
-        self.folder.settle(&mut self.page, SimTime::MAX);
+        self.aggregator.flush_expired(&mut self.buffer, SimTime::MAX);
         self.print();
     }
 
     fn print(&mut self) {
-        for mut line in self.page.take_finished() {
-            if !self.screen.look.verbose {
+        for mut line in self.buffer.take_finished() {
+            if !self.screen.options.verbose {
                 line.text = bounded(&line.text);
             }
-            show(self.screen, &line);
+            print_line(self.screen, &line);
         }
     }
 }
 
-impl Reader for Narrator<'_> {
-    fn fact(&mut self, id: FactId, seen: &Observation) {
-        let Some(fact) = seen.facts.get(id) else { return };
-        let of_rules = matches!(&fact.what, What::Noted(Note::Rules { .. }));
-        if of_rules && self.folder.is_large() && !self.screen.look.verbose {
+impl RunReader for Narrator<'_> {
+    fn on_fact(&mut self, id: FactId, observation: &Observation) {
+        let Some(fact) = observation.facts.get(id) else { return };
+        let is_proxy_rules = matches!(&fact.what, What::Noted(Note::Rules { .. }));
+        if is_proxy_rules && self.aggregator.is_large() && !self.screen.options.verbose {
             return;
         }
-        for told in tell(fact, &seen.directory) {
-            if self.screen.look.verbose {
-                if crate::dashboard::notable_facts::is_unchanged(&told) {
+        for fields in tell(fact, &observation.directory) {
+            if self.screen.options.verbose {
+                if crate::dashboard::notable_facts::is_unchanged(&fields) {
                     continue;
                 }
-                let (tone, text) = one_sentence(&told, self.screen.lang);
+                let (tone, text) = one_sentence(&fields, self.screen.lang);
                 let text = match &fact.what {
-                    // Whoever applies a change first says so; who asked for it is another matter.
+                    // Omit the actor: it is the first process to apply the change, not the one that
+                    // requested it.
                     What::Changed(_) => text,
                     What::Noted(_) => {
-                        let name = seen.directory.name(fact.actor);
+                        let name = observation.directory.name(fact.actor);
                         format!("{}: {text}", process_name(self.screen.lang, &name))
                     }
                 };
-                self.page.put(Line { at: fact.at, tone, text, note: String::new() });
+                self.buffer.push(NarrationLine { at: fact.at, tone, text, note: String::new() });
             } else {
-                self.folder.settle(&mut self.page, fact.at);
-                self.folder.take(&mut self.page, fact.at, &told, seen);
+                self.aggregator.flush_expired(&mut self.buffer, fact.at);
+                self.aggregator.add_fact(&mut self.buffer, fact.at, &fields, observation);
             }
         }
     }
 
-    fn mark(&mut self, run: &Run, _checkpoint: &Checkpoint) {
-        self.folder.settle(&mut self.page, run.now());
-        self.folder.forget_old_events(run.now());
+    fn on_checkpoint(&mut self, run: &Run, _checkpoint: &Checkpoint) {
+        self.aggregator.flush_expired(&mut self.buffer, run.now());
+        self.aggregator.forget_old_events(run.now());
         self.print();
         self.screen.flush();
     }
 
-    fn enough(&self) -> bool {
-        self.screen.closed()
+    fn is_done(&self) -> bool {
+        self.screen.is_closed()
     }
 }
 
-/// One line of the timeline: stamp, sign, sentence, and a note below it.
-pub(in crate::cli) fn show(screen: &mut Screen, line: &Line) {
+/// Prints a timeline entry: timestamp, symbol, text, and a note below.
+pub(in crate::cli) fn print_line(screen: &mut CliScreen, line: &NarrationLine) {
     let lang = screen.lang;
-    if screen.look.plain {
+    if screen.options.plain {
         let at = number_format::moment(lang, line.at);
         screen.line(&format!("{at} {}: {}", line.tone.word(lang), line.text));
         if !line.note.is_empty() {
@@ -131,12 +129,12 @@ pub(in crate::cli) fn show(screen: &mut Screen, line: &Line) {
         }
         return;
     }
-    let stamp = screen.painted(&number_format::stamp(lang, line.at), Paint::Dim);
-    let sign = screen.painted(line.tone.sign(), paint(line.tone));
+    let stamp = screen.styled(&number_format::stamp(lang, line.at), Paint::Dim);
+    let sign = screen.styled(line.tone.sign(), tone_style(line.tone));
     let head = format!("{stamp} {sign} ");
-    let hang = number_format::stamp(lang, line.at).chars().count() + 3;
-    screen.wrapped(&head, &line.text, paint(line.tone), hang);
+    let indent = number_format::stamp(lang, line.at).chars().count() + 3;
+    screen.write_wrapped(&head, &line.text, tone_style(line.tone), indent);
     if !line.note.is_empty() {
-        screen.wrapped(&" ".repeat(hang), &line.note, Paint::Dim, hang);
+        screen.write_wrapped(&" ".repeat(indent), &line.note, Paint::Dim, indent);
     }
 }

@@ -1,7 +1,7 @@
 //! A buffer that keeps lines in time order while some are still incomplete.
 //!
-//! A folded line bears the moment at which it began, and later lines must not overtake it: the
-//! page gives lines away only up to the first one that is not finished.
+//! A summary line has the time of its first fact, and later lines must not precede it. The buffer therefore
+//! releases lines only up to the first incomplete one.
 
 use std::collections::VecDeque;
 
@@ -11,69 +11,64 @@ use crate::narration::Tone;
 
 /// One line of the timeline.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(in crate::cli) struct Line {
-    /// When.
+pub(in crate::cli) struct NarrationLine {
     pub(in crate::cli) at: SimTime,
-    /// Its mood.
     pub(in crate::cli) tone: Tone,
-    /// The sentence.
     pub(in crate::cli) text: String,
-    /// What the scenario's author says about it.
+    /// The scenario author's note.
     pub(in crate::cli) note: String,
 }
 
-/// The number of a place that is kept for a growing line.
+/// A position that is reserved for an incomplete line.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub(super) struct Place(u64);
+pub(super) struct LineSlot(u64);
 
 #[derive(Clone, Debug)]
-enum Entry {
-    /// Still growing.
-    Kept,
-    /// Finished.
-    Done(Line),
-    /// Nothing came of it.
+enum BufferedLine {
+    Reserved,
+    Done(NarrationLine),
+    /// The reserved slot produced no line.
     Dropped,
 }
 
-/// The lines that are not shown yet.
+/// The lines that have not been printed yet.
 #[derive(Clone, Debug, Default)]
-pub(super) struct Page {
+pub(super) struct OrderedLineBuffer {
     first: u64,
-    entries: VecDeque<Entry>,
+    entries: VecDeque<BufferedLine>,
 }
 
-impl Page {
-    /// Puts a finished line at the end.
-    pub(super) fn put(&mut self, line: Line) {
-        self.entries.push_back(Entry::Done(line));
+impl OrderedLineBuffer {
+    /// Appends a complete line.
+    pub(super) fn push(&mut self, line: NarrationLine) {
+        self.entries.push_back(BufferedLine::Done(line));
     }
 
-    /// Keeps a place at the end for a line that grows.
-    pub(super) fn keep(&mut self) -> Place {
-        self.entries.push_back(Entry::Kept);
-        Place(self.first + self.entries.len() as u64 - 1)
+    /// Reserves a slot at the end for a line that is completed later.
+    pub(super) fn reserve(&mut self) -> LineSlot {
+        self.entries.push_back(BufferedLine::Reserved);
+        LineSlot(self.first + self.entries.len() as u64 - 1)
     }
 
-    /// The line of a place is finished; none: nothing came of it.
-    pub(super) fn fill(&mut self, place: Place, line: Option<Line>) {
-        let index = usize::try_from(place.0 - self.first).unwrap_or(usize::MAX);
+    /// Completes a reserved slot, or drops it if `line` is `None`.
+    pub(super) fn fill(&mut self, slot: LineSlot, line: Option<NarrationLine>) {
+        let index = usize::try_from(slot.0 - self.first).unwrap_or(usize::MAX);
         if let Some(entry) = self.entries.get_mut(index) {
-            *entry = line.map_or(Entry::Dropped, Entry::Done);
+            *entry = line.map_or(BufferedLine::Dropped, BufferedLine::Done);
         }
     }
 
-    /// Every line up to the first one that still grows.
-    pub(super) fn take_finished(&mut self) -> Vec<Line> {
+    /// Removes and returns the lines before the first reserved slot.
+    pub(super) fn take_finished(&mut self) -> Vec<NarrationLine> {
         let mut lines = Vec::new();
         while let Some(entry) = self.entries.pop_front() {
             match entry {
-                Entry::Kept => {
-                    self.entries.push_front(Entry::Kept);
+                BufferedLine::Reserved => {
+                    self.entries.push_front(BufferedLine::Reserved);
                     break;
                 }
-                Entry::Done(line) => lines.push(line),
-                Entry::Dropped => {}
+                BufferedLine::Done(line) => lines.push(line),
+                BufferedLine::Dropped => {}
             }
             self.first += 1;
         }
@@ -85,21 +80,26 @@ impl Page {
 mod tests {
     use super::*;
 
-    fn line(text: &str) -> Line {
-        Line { at: SimTime::ZERO, tone: Tone::Neutral, text: text.to_owned(), note: String::new() }
+    fn line(text: &str) -> NarrationLine {
+        NarrationLine {
+            at: SimTime::ZERO,
+            tone: Tone::Neutral,
+            text: text.to_owned(),
+            note: String::new(),
+        }
     }
 
     #[test]
-    fn no_line_overtakes_one_that_grows() {
-        let mut page = Page::default();
-        page.put(line("a"));
-        let place = page.keep();
-        let other = page.keep();
-        page.put(line("c"));
-        assert_eq!(page.take_finished(), [line("a")]);
-        page.fill(other, None);
-        assert!(page.take_finished().is_empty());
-        page.fill(place, Some(line("b")));
-        assert_eq!(page.take_finished(), [line("b"), line("c")]);
+    fn lines_wait_for_earlier_reserved_slots() {
+        let mut buffer = OrderedLineBuffer::default();
+        buffer.push(line("a"));
+        let slot = buffer.reserve();
+        let other = buffer.reserve();
+        buffer.push(line("c"));
+        assert_eq!(buffer.take_finished(), [line("a")]);
+        buffer.fill(other, None);
+        assert!(buffer.take_finished().is_empty());
+        buffer.fill(slot, Some(line("b")));
+        assert_eq!(buffer.take_finished(), [line("b"), line("c")]);
     }
 }

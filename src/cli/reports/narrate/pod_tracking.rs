@@ -1,4 +1,4 @@
-//! What the narrator remembers of pods.
+//! The state of pods that the narrator tracks.
 
 use std::sync::Arc;
 
@@ -9,57 +9,63 @@ use crate::api::{
 use crate::kernel::OrderedMap;
 use crate::observe::{FactFields, Observation};
 
-/// What is remembered of a pod: the model may be ahead of the story.
+/// A pod's state as narrated so far. The cluster model may already be further ahead.
 #[derive(Clone, Debug, Default)]
-pub(super) struct PodMemo {
+pub(super) struct NarratedPod {
     pub(super) owner: String,
     pub(super) node: String,
-    /// It was ready once.
+    /// Whether the pod has ever been ready.
     pub(super) ready: bool,
-    /// It has ended: that it is not ready any more is no news.
+    /// Whether the pod has terminated, so that losing readiness is not reported.
     pub(super) ended: bool,
-    /// Its deletion was told; what follows from it is no news.
-    pub(super) leaving: bool,
-    /// It is one of the cluster's own pods that each machine has: what becomes of that is told.
-    pub(super) of_machine: bool,
-    /// The error of its last failed image pull.
+    /// Whether the deletion was reported, so that its consequences are not.
+    pub(super) terminating: bool,
+    /// Whether this is a per-node system pod, for which only the node's changes are reported.
+    pub(super) is_system: bool,
+    /// The error of the last failed image pull.
     pub(super) pull_error: Option<String>,
 }
 
-/// Whether a pod is one of those that each machine of kubeadm has, or a process of the control plane.
-pub(super) fn is_of_machine(key: &ObjectKey, told: &FactFields, seen: &Observation) -> bool {
-    let of = |kind: &str, name: &str| {
+/// Whether a pod is a control plane component or one that kubeadm runs on every node.
+pub(super) fn is_node_system_pod(
+    key: &ObjectKey,
+    fact: &FactFields,
+    observation: &Observation,
+) -> bool {
+    let is_system_owner = |kind: &str, name: &str| {
         kind == Kind::Node.name() || ["kube-proxy", "kindnet"].contains(&name)
     };
-    let pod = || seen.model.get(Kind::Pod, key)?.meta().controller();
-    let said = told.field("owner").and_then(|owner| owner.split_once('/'));
+    let pod = || observation.model.get(Kind::Pod, key)?.meta().controller();
+    let reported = fact.field("owner").and_then(|owner| owner.split_once('/'));
     key.namespace == NS_KUBE_SYSTEM
-        && said.map_or_else(
-            || pod().is_some_and(|owner| of(owner.kind.name(), &owner.name)),
-            |(kind, name)| of(kind, name),
+        && reported.map_or_else(
+            || pod().is_some_and(|owner| is_system_owner(owner.kind.name(), &owner.name)),
+            |(kind, name)| is_system_owner(kind, name),
         )
 }
 
-/// What is known of the pods that were there before the run.
-pub(super) fn memos(objects: &[Object]) -> OrderedMap<ObjectKey, PodMemo> {
+/// The state of the pods that existed before the run.
+pub(super) fn initial_pods(objects: &[Object]) -> OrderedMap<ObjectKey, NarratedPod> {
     let sets = objects.iter().filter_map(ReplicaSet::of);
-    let above: OrderedMap<Uid, &Str> =
+    let parents: OrderedMap<Uid, &Str> =
         sets.filter_map(|set| Some((set.metadata.uid, &set.metadata.controller()?.name))).collect();
-    let memo = |pod: &Arc<Pod>| {
+    let track = |pod: &Arc<Pod>| {
         let meta = &pod.metadata;
         let owner = meta.controller();
-        let named =
-            |own: &OwnerReference| above.get(&own.uid).copied().unwrap_or(&own.name).clone();
-        let name = owner.map_or_else(|| meta.name.clone(), named);
-        let home = Some(&meta.namespace).filter(|home| *home != "default");
-        PodMemo {
-            owner: home.map_or_else(|| name.to_string(), |home| format!("{home}/{name}")),
+        let owner_name = |owner: &OwnerReference| {
+            parents.get(&owner.uid).copied().unwrap_or(&owner.name).clone()
+        };
+        let name = owner.map_or_else(|| meta.name.clone(), owner_name);
+        let namespace = Some(&meta.namespace).filter(|namespace| *namespace != "default");
+        NarratedPod {
+            owner: namespace
+                .map_or_else(|| name.to_string(), |namespace| format!("{namespace}/{name}")),
             node: pod.spec.node_name.to_string(),
             ready: pod.is_ready(),
             ended: pod.is_terminal(),
-            leaving: meta.is_terminating(),
-            ..PodMemo::default()
+            terminating: meta.is_terminating(),
+            ..NarratedPod::default()
         }
     };
-    objects.iter().filter_map(Pod::of).map(|pod| (pod.metadata.key(), memo(pod))).collect()
+    objects.iter().filter_map(Pod::of).map(|pod| (pod.metadata.key(), track(pod))).collect()
 }
