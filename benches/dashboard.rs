@@ -9,8 +9,8 @@
 use std::sync::Arc;
 use std::time::Instant;
 
-use prova::course::Progress;
-use prova::course::embedded_assets::Shelf;
+use prova::course::LearnerProgress;
+use prova::course::embedded_assets::EmbeddedSources;
 use prova::dashboard::app::{App, DisplayOptions, Opened};
 use prova::dashboard::key_press::{Press, line_of_keys};
 use prova::dashboard::screen_export::cells;
@@ -80,13 +80,13 @@ fn main() {
         ("scenarios/scale/5000-nodes.ron", if has("--full") { "600s" } else { "60s" })
     };
     let look = DisplayOptions { size: (160, 45), ..DisplayOptions::default() };
-    let mut app = App::new(look, Progress::default());
+    let mut app = App::new(look, LearnerProgress::default());
     draw(&mut app);
     let start = Instant::now();
     draw(&mut app);
     let lessons = millis(start);
     println!("list of lessons            {lessons:>8.2} ms");
-    let loaded = load(&[file], &Overrides::default(), &Shelf);
+    let loaded = load(&[file], &Overrides::default(), &EmbeddedSources);
     let plan = Arc::new(loaded.value.expect("a scenario of ours"));
     let name = file.to_owned();
     app.open(Opened { name, text: None, plan, lesson: None }).expect("a checked plan");

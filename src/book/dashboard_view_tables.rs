@@ -101,7 +101,7 @@ fn render_table(table: &Table, turkish: &Table, view: &ViewTableSpec) -> Option<
 
 fn render_screen(plan: Plan, at: &str, view: &ViewTableSpec, lang: Lang) -> Option<Screen> {
     let options = DisplayOptions { lang, size: (80, 28), ..DisplayOptions::default() };
-    let mut app = App::new(options, crate::course::Progress::default());
+    let mut app = App::new(options, crate::course::LearnerProgress::default());
     app.open(Opened { name: String::new(), text: None, plan: Arc::new(plan), lesson: None })
         .ok()?;
     app.press(Press::letter('g'));

@@ -2,7 +2,7 @@
 
 use std::fmt::Write as _;
 
-use crate::course::course_note_corrections::{Correction, Verdict};
+use crate::course::course_note_corrections::{ClaimAccuracy, Correction};
 use crate::course::exercise_schema::parse;
 use crate::dashboard::default_key_bindings::BINDINGS;
 use crate::dashboard::views::VIEWS;
@@ -12,7 +12,7 @@ pub use crate::texts::escaping::escape_xml as escape;
 use crate::texts::{Key as _, Lang, fold};
 
 use super::directive_parser::{ChapterPart, Directive, split_args, split_chapter};
-use super::glossary::{self, ENGLISH_TERM, Entry};
+use super::glossary::{self, ENGLISH_TERM, GlossaryEntry};
 use super::quiz_html::render_question_in;
 use super::source_loader::{BookSources, ChapterSource, page_name};
 use super::static_cluster_picture::bookmark_name;
@@ -179,10 +179,10 @@ fn directive_html(directive: &Directive<'_>, file: &str, book: &BookSources) -> 
 /// Adds an anchor to every glossary row except the table header.
 #[must_use]
 pub fn add_glossary_anchors(glossary: &str) -> String {
-    let add_anchor = |line: &str| match Entry::of(line) {
+    let add_anchor = |line: &str| match GlossaryEntry::parse(line) {
         Some(entry) => {
             let opening = format!("| <span id=\"{}\" lang=\"en\">", entry.id());
-            let Entry { english, turkish, .. } = entry;
+            let GlossaryEntry { english, turkish, .. } = entry;
             let rest = line.splitn(4, '|').nth(3).unwrap_or_default();
             format!("{opening}{english}</span> | <span lang=\"tr\">{turkish}</span> |{rest}")
         }
@@ -220,11 +220,11 @@ fn render_claim(directive: &Directive<'_>, body: &str, lang: Lang) -> String {
 
 fn verdict_label(correction: &Correction) -> Page {
     match correction.verdict {
-        Verdict::Wrong => Page::Wrong,
-        Verdict::Outdated => Page::Outdated,
-        Verdict::Missing => Page::Missing,
-        Verdict::Imprecise => Page::Imprecise,
-        Verdict::Right => Page::Right,
+        ClaimAccuracy::Wrong => Page::Wrong,
+        ClaimAccuracy::Outdated => Page::Outdated,
+        ClaimAccuracy::Missing => Page::Missing,
+        ClaimAccuracy::Imprecise => Page::Imprecise,
+        ClaimAccuracy::Right => Page::Right,
     }
 }
 
@@ -237,9 +237,9 @@ fn render_correction(id: &str, book: &BookSources) -> String {
     };
     let [noted, reason, truth] = match correction.verdict {
         // An omission cannot be quoted from the notes.
-        Verdict::Missing => [Page::NotNoted, Page::WhySkipped, Page::InFull],
-        Verdict::Right => [Page::Noted, Page::WhyApt, Page::Addition],
-        Verdict::Wrong | Verdict::Outdated | Verdict::Imprecise => {
+        ClaimAccuracy::Missing => [Page::NotNoted, Page::WhySkipped, Page::InFull],
+        ClaimAccuracy::Right => [Page::Noted, Page::WhyApt, Page::Addition],
+        ClaimAccuracy::Wrong | ClaimAccuracy::Outdated | ClaimAccuracy::Imprecise => {
             [Page::Noted, Page::WhyPlausible, Page::Truth]
         }
     };

@@ -1,7 +1,7 @@
 //! The glossary in the book: a term as a link, and the English term beside its first use.
 
-pub(super) use crate::course::glossary::Entry;
 use crate::course::glossary::Glossary;
+pub(super) use crate::course::glossary::GlossaryEntry;
 
 use super::directive_expansion::escape;
 use super::source_loader::BookSources;
@@ -11,11 +11,11 @@ pub(super) const ENGLISH_TERM: &str = "english-term";
 
 fn glossary(book: &BookSources) -> Glossary<'_> {
     let page = book.appendices.iter().find(|page| page.file.ends_with("sozluk.md"));
-    Glossary::of(page.map_or("", |page| &page.text), book.lang)
+    Glossary::parse(page.map_or("", |page| &page.text), book.lang)
 }
 
 /// Finds the glossary entry for any form of a term.
-pub(super) fn find<'s>(term: &str, book: &'s BookSources) -> Option<Entry<'s>> {
+pub(super) fn find<'s>(term: &str, book: &'s BookSources) -> Option<GlossaryEntry<'s>> {
     glossary(book).find(term)
 }
 

@@ -2,7 +2,7 @@
 
 use std::fmt::Write as _;
 
-use crate::course::quiz::{Opt, Quiz, QuizKind};
+use crate::course::quiz::{Quiz, QuizKind, QuizOption};
 use crate::texts::book_pages::Page;
 use crate::texts::{Key as _, Lang};
 
@@ -67,7 +67,7 @@ fn format_turkish_number(number: &str) -> String {
 }
 
 /// Renders one input per answer, followed by its explanation. Several answers may be correct.
-fn render_choices(lang: Lang, quiz: &Quiz, options: &[Opt]) -> String {
+fn render_choices(lang: Lang, quiz: &Quiz, options: &[QuizOption]) -> String {
     let several = options.iter().filter(|option| option.right).count() > 1;
     let kind = if several { "checkbox" } else { "radio" };
     let mut out = String::new();
@@ -100,11 +100,11 @@ fn render_collapsed_answer(lang: Lang, quiz: &Quiz, answer: &str) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::course::quiz::Choice;
+    use crate::course::quiz::MultipleChoice;
 
     #[test]
     fn each_answer_shows_its_explanation() {
-        let option = |text: &str, right, note: &str| Opt {
+        let option = |text: &str, right, note: &str| QuizOption {
             text: text.to_owned(),
             right,
             note: note.to_owned(),
@@ -113,7 +113,7 @@ mod tests {
         let quiz = Quiz {
             id: "1-1".to_owned(),
             ask: "3 > 2 mi?".to_owned(),
-            kind: QuizKind::Choice(Choice { options }),
+            kind: QuizKind::Choice(MultipleChoice { options }),
             why: "Üç büyüktür.".to_owned(),
         };
         let html = render_question(&quiz);

@@ -3,10 +3,10 @@
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 
-use crate::course::chapter::{self, Head};
+use crate::course::chapter::{self, FrontMatter};
 use crate::course::course_note_corrections::{self, Correction};
 use crate::course::quiz::{self, Quiz};
-use crate::course::topic_to_run_table::{self, Row};
+use crate::course::topic_to_run_table::{self, TopicRow};
 use crate::scenario::Loaded;
 use crate::scenario::diagnostic::Severity;
 use crate::scenario::render_diagnostics;
@@ -36,7 +36,7 @@ pub struct ChapterSource {
     /// The path relative to the project root, such as `book/src/14-ariza-gunu.md`.
     pub file: String,
     /// The parsed front matter.
-    pub front: Head,
+    pub front: FrontMatter,
     /// The full text, including the front matter so that line numbers are correct.
     pub text: String,
 }
@@ -70,7 +70,7 @@ pub struct BookSources {
     /// Corrections of the notes.
     pub corrections: Vec<Correction>,
     /// The topics of the course notes, each with the run that demonstrates it.
-    pub rows: Vec<Row>,
+    pub rows: Vec<TopicRow>,
     /// All quiz questions.
     pub questions: Vec<Quiz>,
     /// The parsed RON files of the chapters, with their paths.

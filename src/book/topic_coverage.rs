@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use crate::course::topic_to_run_table::Row;
+use crate::course::topic_to_run_table::TopicRow;
 use crate::scenario::expect::Demand as _;
 use crate::scenario::source::Sources;
 use crate::scenario::{Overrides, load};
@@ -58,7 +58,7 @@ pub fn check_topic_section(
 /// No scenario is run here: `tests/scenarios/main.rs` checks all their expectations and writes
 /// `tests/rows.md`.
 #[must_use]
-pub fn check_topic_runs(rows: &[Row], sources: &dyn Sources) -> Vec<(String, String)> {
+pub fn check_topic_runs(rows: &[TopicRow], sources: &dyn Sources) -> Vec<(String, String)> {
     let mut remaining: BTreeSet<String> =
         (1..=ROWS[0].1).map(|number| format!("A{number}")).collect();
     let mut expected: BTreeMap<&str, Vec<String>> = BTreeMap::new();
@@ -77,7 +77,7 @@ pub fn check_topic_runs(rows: &[Row], sources: &dyn Sources) -> Vec<(String, Str
             expect.iter().map(|check| check.value.note().to_owned()).collect()
         });
         if row.shows.is_empty() || !notes.contains(&row.shows) {
-            let Row { id, scenario, shows, .. } = row;
+            let TopicRow { id, scenario, shows, .. } = row;
             add_error(format!("{id}: {scenario} senaryosunun “{shows}” diye bir beklentisi yok"));
         }
     }
@@ -103,8 +103,8 @@ mod tests {
     use super::*;
     use crate::book::source_loader::Appendix;
 
-    fn row(id: &str, scenario: &str, shows: &str) -> Row {
-        Row {
+    fn row(id: &str, scenario: &str, shows: &str) -> TopicRow {
+        TopicRow {
             id: id.to_owned(),
             name: String::new(),
             says: "bir makinedir".to_owned(),
@@ -135,7 +135,7 @@ mod tests {
             row("A2", "no-such-scenario", "Pod yirmi saniyede hazır olur"),
             row("A4", "", ""),
         ];
-        let errors = check_topic_runs(&rows, &crate::course::embedded_assets::Shelf);
+        let errors = check_topic_runs(&rows, &crate::course::embedded_assets::EmbeddedSources);
         let count = |id: &str| errors.iter().filter(|(row, _)| row == id).count();
         assert_eq!(
             [count("A1"), count("A2"), count("A3"), count("A4")],

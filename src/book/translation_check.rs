@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use crate::course::chapter::Head;
+use crate::course::chapter::FrontMatter;
 use crate::scenario::syntax_tree::Node;
 use crate::texts::book_pages::Check;
 use crate::texts::{Key as _, Lang};
@@ -96,9 +96,9 @@ fn english_message(text: Check, name: &str, value: &str) -> String {
     text.fill(Lang::En, &[(name, value)])
 }
 
-fn untitled_front_matter(book: &BookSources, file: &str) -> Option<Head> {
+fn untitled_front_matter(book: &BookSources, file: &str) -> Option<FrontMatter> {
     let chapter = book.chapters.iter().find(|chapter| chapter.file == file)?;
-    Some(Head { title: String::new(), en: String::new(), ..chapter.front.clone() })
+    Some(FrontMatter { title: String::new(), en: String::new(), ..chapter.front.clone() })
 }
 
 fn is_turkish(word: &str) -> bool {

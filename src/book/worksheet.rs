@@ -2,7 +2,7 @@
 
 use std::fmt::Write as _;
 
-use crate::course::prediction_checks::offered;
+use crate::course::prediction_checks::shuffled_options;
 use crate::course::quiz::{Quiz, QuizKind};
 use crate::texts::Key as _;
 use crate::texts::book_pages::Page;
@@ -64,7 +64,7 @@ fn render_answer_space(quiz: &Quiz) -> String {
         QuizKind::Choice(choice) => {
             render_checkboxes(choice.options.iter().map(|option| &option.text))
         }
-        QuizKind::Order(right) => render_checkboxes(offered(right).iter()),
+        QuizKind::Order(right) => render_checkboxes(shuffled_options(right).iter()),
         QuizKind::Number(_) | QuizKind::Short(_) => ANSWER_LINE.to_owned(),
     }
 }

@@ -125,7 +125,8 @@ impl InputSources {
     /// as `prova learn` does.
     fn exercise_fallback(&self, name: &str) -> Option<String> {
         let in_workspace = |path: &String| {
-            path.strip_prefix(embedded_assets::DESK).is_some_and(|rest| rest.starts_with('/'))
+            path.strip_prefix(embedded_assets::WORKSPACE_DIR)
+                .is_some_and(|rest| rest.starts_with('/'))
         };
         let is_exercise = self.read.borrow().keys().any(in_workspace);
         built_in(&format!("scenarios/{name}")).filter(|_| is_exercise).map(str::to_owned)

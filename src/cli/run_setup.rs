@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use serde_json::Value;
 
-use crate::course::scenario_translations::Texts;
+use crate::course::scenario_translations::ScenarioTranslations;
 use crate::lab::{Options, Run};
 use crate::narration::client_names::client_name;
 use crate::scenario::Overrides;
@@ -82,7 +82,7 @@ pub(super) fn load_resolved(
     let mut remarks = super::output::folded_diagnostics::format_lines(diagnostics, files, lang);
     remarks.extend(in_cluster_clients_note(&plan, lang));
     remarks.extend(sequential_apply_note(&plan, lang));
-    Texts::of(lang).put_into(&mut plan);
+    ScenarioTranslations::of(lang).put_into(&mut plan);
     Ok(PreparedPlan { plan: Arc::new(plan), names, overrides: overrides.clone(), sources, remarks })
 }
 

@@ -1,4 +1,5 @@
-//! The rules of every incident and exercise of manifests: `kube-system` stays, and nobody gains rights.
+//! Default rules for incidents and manifest exercises: `kube-system` is unchanged and no user gains
+//! permissions.
 
 use serde::Deserialize;
 
@@ -8,30 +9,30 @@ use crate::lab::{Run, policy_of};
 use crate::scenario::plan::Plan;
 use crate::texts::Lang;
 
-use super::access_rules::gained;
+use super::access_rules::find_gained_permissions;
 use super::exercise_schema::Exercise;
-use super::grading_texts::Grading;
-use super::object_fields::{self, Fields};
-use super::object_rules::difference;
+use super::grading_texts::GradingMessage;
+use super::object_fields::{self, ObjectFields};
+use super::object_rules::first_difference;
 
 const SYSTEM: &str = "kube-system";
 const RBAC: [Kind; 4] =
     [Kind::Role, Kind::ClusterRole, Kind::RoleBinding, Kind::ClusterRoleBinding];
 
-/// A rule that holds without being written.
+/// A rule that applies unless the exercise waives it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize)]
 #[serde(rename_all = "snake_case")]
 #[non_exhaustive]
 pub enum BuiltIn {
-    /// What the stage has in `kube-system` is unchanged.
+    /// The scenario's objects in `kube-system` are unchanged.
     System,
-    /// Nobody gains a permission, except a user whom a `may_only` rule bounds.
+    /// No user gains a permission, except users limited by a `may_only` rule.
     Rights,
 }
 
-/// What these rules protect, as it is without the learner's work.
+/// The protected state before the learner's changes.
 pub(super) struct Baseline {
-    system: Vec<Fields>,
+    system: Vec<ObjectFields>,
     policy: RbacPolicy,
 }
 
@@ -40,43 +41,52 @@ fn is_system(object: &Object) -> bool {
     meta.namespace == SYSTEM || object.kind() == Kind::Namespace && meta.name == SYSTEM
 }
 
-fn system_objects(run: &Run) -> Vec<Fields> {
-    let all = run.seen().into_iter().flat_map(|seen| seen.model.everything());
-    object_fields::of_all(all.filter(|object| is_system(object)))
+fn system_objects(run: &Run) -> Vec<ObjectFields> {
+    let all = run.seen().into_iter().flat_map(|observation| observation.model.everything());
+    object_fields::flatten_user_objects(all.filter(|object| is_system(object)))
 }
 
-/// Whether a plan can break one of these rules. Only then is the start worth a run of its own.
-pub(super) fn are_at_stake(plan: &Plan, start: &Plan) -> bool {
+/// Whether a plan can violate these rules. Only then is a baseline run needed.
+pub(super) fn may_be_violated(plan: &Plan, start: &Plan) -> bool {
     let mut objects = plan.objects.iter().chain(plan.steps.iter().flat_map(|step| &step.objects));
     objects.any(|object| is_system(object) || RBAC.contains(&object.kind()))
-        || plan.steps.iter().any(|step| !start.steps.iter().any(|it| it.action == step.action))
+        || plan
+            .steps
+            .iter()
+            .any(|step| !start.steps.iter().any(|other| other.action == step.action))
 }
 
 impl Baseline {
-    pub(super) fn of(run: &Run) -> Option<Baseline> {
+    pub(super) fn from_run(run: &Run) -> Option<Baseline> {
         Some(Baseline { system: system_objects(run), policy: policy_of(&run.seen()?.model) })
     }
 
-    /// The name, the demand and the objection of each rule that the end of a run breaks.
-    pub(super) fn broken(
+    /// The name, requirement and failure message of each rule violated at the end of a run.
+    pub(super) fn violations(
         &self,
         exercise: &Exercise,
         run: &Run,
         lang: Lang,
-    ) -> Vec<(&'static str, Grading, String)> {
-        let one = |rule: BuiltIn| match rule {
+    ) -> Vec<(&'static str, GradingMessage, String)> {
+        let check = |rule: BuiltIn| match rule {
             BuiltIn::System => {
                 let now = system_objects(run);
-                let seen = self.system.iter().find_map(|it| difference(it, &now, &|_| true, lang));
-                Some(("system", Grading::SystemStays, seen?))
+                let violation = self
+                    .system
+                    .iter()
+                    .find_map(|fields| first_difference(fields, &now, &|_| true, lang));
+                Some(("system", GradingMessage::SystemObjectsUnchanged, violation?))
             }
             BuiltIn::Rights => {
-                let is_bounded = |user: &str| exercise.rules.iter().any(|it| it.that.bounds(user));
-                let seen = gained(&self.policy, &run.seen()?.model, &is_bounded, lang);
-                Some(("rights", Grading::NoNewRights, seen?))
+                let is_bounded = |user: &str| {
+                    exercise.rules.iter().any(|rule| rule.that.limits_permissions_of(user))
+                };
+                let violation =
+                    find_gained_permissions(&self.policy, &run.seen()?.model, &is_bounded, lang);
+                Some(("rights", GradingMessage::NoNewPermissions, violation?))
             }
         };
         let all = [BuiltIn::System, BuiltIn::Rights].into_iter();
-        all.filter(|rule| !exercise.waives.contains(rule)).filter_map(one).collect()
+        all.filter(|rule| !exercise.waives.contains(rule)).filter_map(check).collect()
     }
 }

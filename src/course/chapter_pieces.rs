@@ -2,61 +2,60 @@
 
 use crate::scenario::source::Span;
 
-use super::chapter::Moment;
+use super::chapter::ScenarioBookmark;
 
 /// A part of a chapter's body.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(super) enum Piece {
+pub(super) enum ChapterPiece {
     /// The line of a heading.
     Heading(String),
     /// Markdown with inline directives.
     Text(String),
-    /// `an`, or where a malformed one stands.
-    Moment(Result<Moment, Span>),
-    /// `tahmin`: its name and its Markdown.
+    /// An `an` (bookmark) directive, or its span if it is malformed.
+    Moment(Result<ScenarioBookmark, Span>),
+    /// A `tahmin` (prediction) directive, with its name and Markdown.
     Prediction(String, String),
-    /// `sahne`, by its name.
+    /// A `sahne` (scene) directive, with its name.
     Stage(String),
-    /// `yanit` begins.
+    /// The start of a `yanit` (answer) block.
     AnswerBegins,
-    /// `yanit` ends.
+    /// The end of a `yanit` block.
     AnswerEnds,
-    /// `manifest`: its file name and its literal text.
+    /// A `manifest` directive, with its file name and literal text.
     Manifest(String, String),
-    /// `kubectl`: its moment and its commands.
-    Kubectl(Moment, Vec<String>),
+    /// A `kubectl` directive, with its bookmark and commands.
+    Kubectl(ScenarioBookmark, Vec<String>),
 }
 
-/// The pieces of a body that begins at byte `offset` of its file, without the sections that
-/// correct the course notes.
-pub(super) fn pieces(body: &str, offset: usize) -> Vec<Piece> {
-    let (mut all, mut rest, mut is_fenced) = (Vec::new(), body, false);
+/// Splits a body that starts at byte `offset` of its file. Sections with course note corrections are omitted.
+pub(super) fn split_chapter(body: &str, offset: usize) -> Vec<ChapterPiece> {
+    let (mut pieces, mut rest, mut is_fenced) = (Vec::new(), body, false);
     while let Some(line) = rest.split_inclusive('\n').next() {
         let trimmed = line.trim();
         is_fenced ^= trimmed.starts_with("```");
         let start = offset + body.len() - rest.len();
-        let found = if is_fenced { None } else { directive(rest, line, start) };
+        let found = if is_fenced { None } else { parse_directive(rest, line, start) };
         let length = found.as_ref().map_or(line.len(), |(_, length)| *length);
-        match (found, all.last_mut()) {
-            (Some((piece, _)), _) => all.push(piece),
+        match (found, pieces.last_mut()) {
+            (Some((piece, _)), _) => pieces.push(piece),
             (None, _) if !is_fenced && is_heading(trimmed) => {
-                all.push(Piece::Heading(line.to_owned()));
+                pieces.push(ChapterPiece::Heading(line.to_owned()));
             }
-            (None, Some(Piece::Text(text))) => text.push_str(line),
+            (None, Some(ChapterPiece::Text(text))) => text.push_str(line),
             (None, _) if trimmed.is_empty() => {}
-            (None, _) => all.push(Piece::Text(line.to_owned())),
+            (None, _) => pieces.push(ChapterPiece::Text(line.to_owned())),
         }
         rest = &rest[length..];
     }
-    without_corrections(all)
+    without_corrections(pieces)
 }
 
 fn is_heading(line: &str) -> bool {
     line.starts_with('#') && line.trim_start_matches('#').starts_with(' ')
 }
 
-/// The directive that `line`, the first of `rest`, begins with, and how many bytes it takes.
-fn directive(rest: &str, line: &str, start: usize) -> Option<(Piece, usize)> {
+/// Parses the directive at the start of `line`, the first line of `rest`, and returns its length in bytes.
+fn parse_directive(rest: &str, line: &str, start: usize) -> Option<(ChapterPiece, usize)> {
     let indent = line.len() - line.trim_start().len();
     let tag = line.trim_start().strip_prefix("{{")?;
     let (inner, _) = tag.split_once("}}").unwrap_or((tag, ""));
@@ -69,56 +68,57 @@ fn directive(rest: &str, line: &str, start: usize) -> Option<(Piece, usize)> {
     let name = || args.split_whitespace().next().unwrap_or_default().to_owned();
     Some(match word {
         "#an" => {
-            let place = Span::new(start, start + line.trim_end().len());
-            let moment = moment_of(args).filter(|_| line.trim_end().ends_with("}}"));
-            (Piece::Moment(moment.ok_or(place)), line.len())
+            let span = Span::new(start, start + line.trim_end().len());
+            let moment = parse_bookmark(args).filter(|_| line.trim_end().ends_with("}}"));
+            (ChapterPiece::Moment(moment.ok_or(span)), line.len())
         }
-        "#sahne" => (Piece::Stage(name()), opened),
-        "#yanit" => (Piece::AnswerBegins, opened),
-        "/yanit" => (Piece::AnswerEnds, opened),
+        "#sahne" => (ChapterPiece::Stage(name()), opened),
+        "#yanit" => (ChapterPiece::AnswerBegins, opened),
+        "/yanit" => (ChapterPiece::AnswerEnds, opened),
         "#tahmin" => {
             let (text, length) = enclosed("{{/tahmin}}")?;
-            (Piece::Prediction(name(), text.to_owned()), length)
+            (ChapterPiece::Prediction(name(), text.to_owned()), length)
         }
         "#manifest" => {
             let (text, length) = enclosed("{{/manifest}}")?;
-            (Piece::Manifest(name(), text.to_owned()), length)
+            (ChapterPiece::Manifest(name(), text.to_owned()), length)
         }
         "#kubectl" => {
             let (text, length) = enclosed("{{/kubectl}}")?;
-            (Piece::Kubectl(moment_of(args)?, commands(text)), length)
+            (ChapterPiece::Kubectl(parse_bookmark(args)?, parse_commands(text)), length)
         }
         _ => return None,
     })
 }
 
 /// `SCENARIO "BOOKMARK"`.
-fn moment_of(args: &str) -> Option<Moment> {
+fn parse_bookmark(args: &str) -> Option<ScenarioBookmark> {
     let (scenario, bookmark) = args.split_once(char::is_whitespace)?;
     let bookmark = bookmark.trim().trim_matches('"');
-    let moment = Moment { scenario: scenario.to_owned(), bookmark: bookmark.to_owned() };
+    let moment = ScenarioBookmark { scenario: scenario.to_owned(), bookmark: bookmark.to_owned() };
     (!bookmark.is_empty()).then_some(moment)
 }
 
 /// The command lines of a block. Its comments are checks for the book's build.
-fn commands(text: &str) -> Vec<String> {
+fn parse_commands(text: &str) -> Vec<String> {
     let text = text.replace("\r\n", "\n");
     let joined = text.split("\\\n").map(str::trim).collect::<Vec<_>>().join(" ");
     let lines = joined.lines().map(str::trim);
     lines.filter(|line| !line.is_empty() && !line.starts_with('#')).map(str::to_owned).collect()
 }
 
-fn without_corrections(all: Vec<Piece>) -> Vec<Piece> {
-    let corrects =
-        |piece: &Piece| matches!(piece, Piece::Text(text) if text.contains("{{#duzeltme "));
-    let sections = all.chunk_by(|_, next| !matches!(next, Piece::Heading(_)));
-    // The opening of a chapter stays, whatever it holds.
-    let kept = sections.enumerate().filter(|(place, own)| *place == 0 || !own.iter().any(corrects));
-    kept.flat_map(|(_, section)| section).cloned().collect()
+fn without_corrections(pieces: Vec<ChapterPiece>) -> Vec<ChapterPiece> {
+    let corrects = |piece: &ChapterPiece| matches!(piece, ChapterPiece::Text(text) if text.contains("{{#duzeltme "));
+    let sections = pieces.chunk_by(|_, next| !matches!(next, ChapterPiece::Heading(_)));
+    // Always keep the chapter's first section.
+    let retained = sections
+        .enumerate()
+        .filter(|(index, section)| *index == 0 || !section.iter().any(corrects));
+    retained.flat_map(|(_, section)| section).cloned().collect()
 }
 
-/// An option of a prediction without its mark, and whether it is marked as the right one.
-pub(super) fn unmarked(option: &str) -> (&str, bool) {
+/// Returns a prediction option without its checkbox, and whether it is marked correct.
+pub(super) fn strip_checkbox(option: &str) -> (&str, bool) {
     let marked = option.strip_prefix("[x]").or_else(|| option.strip_prefix("[X]"));
     (marked.or_else(|| option.strip_prefix("[ ]")).unwrap_or(option).trim_start(), marked.is_some())
 }

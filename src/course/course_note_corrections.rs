@@ -6,53 +6,57 @@ use crate::scenario::Loaded;
 
 use super::ron_loader;
 
+#[doc(hidden)]
+pub use crate::aliases::course_note_corrections::*;
+
 /// A correction of the notes.
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize)]
 pub struct Correction {
-    /// The row of table B.
+    /// The row ID in table B.
     pub id: String,
-    /// Which note says so.
+    /// The note that contains the claim.
     #[serde(default)]
     pub source: String,
-    /// What the note says.
+    /// The original claim.
     pub claim: String,
-    /// In what way it is not right.
-    pub verdict: Verdict,
-    /// What is true.
+    /// How accurate the claim is.
+    pub verdict: ClaimAccuracy,
+    /// The corrected statement.
     pub truth: String,
-    /// Why it was natural to write what the note says.
+    /// Why the mistake is understandable.
     #[serde(default)]
     pub natural: String,
-    /// Where it is written.
+    /// The source that supports the correction.
     #[serde(default, rename = "ref")]
     pub reference: String,
-    /// The scenario that shows it; empty when none does.
+    /// The scenario that demonstrates the correction, or empty.
     #[serde(default)]
     pub scenario: String,
 }
 
-/// In what way a note is not right.
+/// The accuracy of a claim in the course notes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize)]
-pub enum Verdict {
-    /// It is wrong.
+#[serde(rename = "Verdict")]
+pub enum ClaimAccuracy {
+    /// The claim is false.
     #[serde(rename = "Y")]
     Wrong,
-    /// It was right once.
+    /// The claim is no longer true.
     #[serde(rename = "E")]
     Outdated,
-    /// It is not exact.
+    /// The claim is imprecise.
     #[serde(rename = "K")]
     Imprecise,
-    /// Something is missing.
+    /// The claim is incomplete.
     #[serde(rename = "B")]
     Missing,
-    /// It is right, and there is more to say.
+    /// The claim is correct, and the entry adds detail.
     #[serde(rename = "D")]
     Right,
 }
 
-/// Reads the file of the corrections.
+/// Parses the corrections file.
 #[must_use]
 pub fn parse(name: &str, text: &str) -> Loaded<Vec<Correction>> {
-    ron_loader::one(name, text, "corrections")
+    ron_loader::from_str(name, text, "corrections")
 }

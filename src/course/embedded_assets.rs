@@ -1,6 +1,6 @@
 //! The assets embedded in the program: chapters, quizzes, exercises and scenarios.
 //!
-//! A teacher's own course stands before them, under the same paths.
+//! Files of a teacher's custom course override the embedded files with the same path.
 
 use std::sync::OnceLock;
 
@@ -11,85 +11,88 @@ use prova_scenarios::SCENARIOS;
 use crate::kernel::OrderedMap;
 use crate::scenario::source::{ReadError, Sources};
 
-/// Where the learner's copies lie, seen from the folder in which `prova learn` runs.
-pub const DESK: &str = "alistirmalar";
+#[doc(hidden)]
+pub use crate::aliases::embedded_assets::*;
+
+/// The directory of the learner's exercise files, relative to where `prova learn` runs.
+pub const WORKSPACE_DIR: &str = "alistirmalar";
 
 /// The folders of a course.
-pub const PLACES: [&str; 3] = ["scenarios/", "book/src/", "book/quizzes/"];
+pub const COURSE_DIRS: [&str; 3] = ["scenarios/", "book/src/", "book/quizzes/"];
 
-/// The texts of a course of one's own, by their paths. Like the others they never change once a run
-/// could have read them.
-static OWN: OnceLock<OrderedMap<String, String>> = OnceLock::new();
+/// The files of a custom course, by path. Like embedded files, they never change once a run could have read
+/// them.
+static CUSTOM_COURSE: OnceLock<OrderedMap<String, String>> = OnceLock::new();
 
-/// Puts a course of one's own on the shelf; only the first one counts.
-pub fn add_own(texts: OrderedMap<String, String>) {
-    OWN.get_or_init(|| texts);
+/// Registers a custom course. Only the first call has an effect.
+pub fn set_custom_course(texts: OrderedMap<String, String>) {
+    CUSTOM_COURSE.get_or_init(|| texts);
 }
 
-/// Whether a text is of a course of one's own.
+/// Whether a file belongs to the custom course.
 #[must_use]
-pub fn is_own(path: &str) -> bool {
-    OWN.get().is_some_and(|own| own.contains_key(path))
+pub fn is_custom(path: &str) -> bool {
+    CUSTOM_COURSE.get().is_some_and(|files| files.contains_key(path))
 }
 
-fn own_paths() -> impl Iterator<Item = &'static str> {
-    OWN.get().into_iter().flat_map(|own| own.iter().map(|(path, _)| path.as_str()))
+fn custom_paths() -> impl Iterator<Item = &'static str> {
+    CUSTOM_COURSE.get().into_iter().flat_map(|files| files.iter().map(|(path, _)| path.as_str()))
 }
 
 /// The text of a file by its path in the repository: `scenarios/…`, `book/src/…`, `book/quizzes/…`.
 #[must_use]
 pub fn text(path: &str) -> Option<&'static str> {
-    if let Some(own) = OWN.get().and_then(|own| own.get(path)) {
-        return Some(own);
+    if let Some(text) = CUSTOM_COURSE.get().and_then(|files| files.get(path)) {
+        return Some(text);
     }
     if is_replaced(path) {
         return None;
     }
-    let mut places = PLACES.iter().zip([&SCENARIOS, &CHAPTERS, &QUIZZES]);
-    let (dir, rest) = places.find_map(|(lead, dir)| Some((dir, path.strip_prefix(lead)?)))?;
-    file_in(dir, rest)?.contents_utf8()
+    let mut dirs = COURSE_DIRS.iter().zip([&SCENARIOS, &CHAPTERS, &QUIZZES]);
+    let (dir, rest) = dirs.find_map(|(prefix, dir)| Some((dir, path.strip_prefix(prefix)?)))?;
+    find_file(dir, rest)?.contents_utf8()
 }
 
-/// Whether a path lies in an exercise of which a course of one's own has a whole version.
+/// Whether `path` belongs to an exercise that the custom course replaces completely.
 fn is_replaced(path: &str) -> bool {
     let id = path.strip_prefix("scenarios/exercises/").and_then(|rest| rest.split('/').next());
-    let has = |file: &str| id.is_some_and(|id| is_own(&path_of(id, file)));
+    let has = |file: &str| id.is_some_and(|id| is_custom(&path_of(id, file)));
     has("exercise.ron") && has("text.md") && (has("start.ron") || has("stage.ron"))
 }
 
-/// Whether an exercise is of Prova's own course: built in, or read from a checkout of Prova.
+/// Whether an exercise belongs to Prova's course, either embedded or read from a Prova checkout.
 pub(super) fn is_built_in(id: &str) -> bool {
-    !is_own(&path_of(id, "exercise.ron")) || is_own("scenarios/lib.rs")
+    !is_custom(&path_of(id, "exercise.ron")) || is_custom("scenarios/lib.rs")
 }
 
-/// As `Dir::get_file`, which takes the path of every file apart that there is.
-fn file_in(dir: &'static Dir<'static>, path: &str) -> Option<&'static File<'static>> {
-    let leads_there = |folder: &&Dir<'_>| {
-        let rest = folder.path().to_str().and_then(|own| path.strip_prefix(own));
+/// A faster `Dir::get_file`, which would parse the path of every file.
+fn find_file(dir: &'static Dir<'static>, path: &str) -> Option<&'static File<'static>> {
+    let is_ancestor = |folder: &&Dir<'_>| {
+        let rest = folder.path().to_str().and_then(|prefix| path.strip_prefix(prefix));
         rest.is_some_and(|rest| rest.starts_with('/'))
     };
-    match dir.dirs().find(leads_there) {
-        Some(folder) => file_in(folder, path),
+    match dir.dirs().find(is_ancestor) {
+        Some(folder) => find_file(folder, path),
         None => dir.files().find(|file| file.path().as_os_str() == path),
     }
 }
 
-/// The paths of all chapters, in their order.
+/// The sorted paths of all chapters.
 #[must_use]
 pub fn chapters() -> Vec<String> {
-    listed(&CHAPTERS, "book/src/", ".md", |name| name.starts_with(|c: char| c.is_ascii_digit()))
+    list_paths(&CHAPTERS, "book/src/", ".md", |name| name.starts_with(|c: char| c.is_ascii_digit()))
 }
 
-/// The paths of all quizzes, in their order.
+/// The sorted paths of all quizzes.
 #[must_use]
 pub fn quizzes() -> Vec<String> {
-    listed(&QUIZZES, "book/quizzes/", ".ron", |_| true)
+    list_paths(&QUIZZES, "book/quizzes/", ".ron", |_| true)
 }
 
-/// The scenarios to play, by short name and title, in the order of their names.
+/// The name and title of each scenario, sorted by name.
 #[must_use]
 pub fn scenarios() -> Vec<(String, String)> {
-    let paths = listed(&SCENARIOS, "scenarios/", ".ron", |_| true);
+    let paths = list_paths(&SCENARIOS, "scenarios/", ".ron", |_| true);
     let named = paths.iter().filter_map(|path| {
         let name = path.strip_prefix("scenarios/")?.strip_suffix(".ron")?;
         Some((name.to_owned(), title_of(text(path)?)))
@@ -97,7 +100,7 @@ pub fn scenarios() -> Vec<(String, String)> {
     named.collect()
 }
 
-/// The title that a scenario's text gives itself.
+/// Extracts the title from a scenario's source text.
 fn title_of(text: &str) -> String {
     let line = text.lines().find_map(|line| line.trim().strip_prefix("title: \""));
     line.and_then(|rest| rest.rsplit_once('"'))
@@ -105,26 +108,27 @@ fn title_of(text: &str) -> String {
         .unwrap_or_default()
 }
 
-fn listed(dir: &Dir<'_>, lead: &str, ending: &str, wanted: fn(&str) -> bool) -> Vec<String> {
+fn list_paths(dir: &Dir<'_>, prefix: &str, suffix: &str, include: fn(&str) -> bool) -> Vec<String> {
     let names = dir.files().filter_map(|file| file.path().to_str());
-    let fits = |name: &&str| name.ends_with(ending) && !name.contains('/') && wanted(name);
-    let path = |name: &str| format!("{lead}{name}");
+    let fits = |name: &&str| name.ends_with(suffix) && !name.contains('/') && include(name);
+    let path = |name: &str| format!("{prefix}{name}");
     let mut paths: Vec<String> = names.filter(fits).map(path).collect();
-    paths.extend(own_paths().filter_map(|own| own.strip_prefix(lead)).filter(fits).map(path));
+    paths
+        .extend(custom_paths().filter_map(|path| path.strip_prefix(prefix)).filter(fits).map(path));
     paths.sort_unstable();
     paths.dedup();
     paths
 }
 
-/// The ids of all exercises, in their order.
+/// The sorted IDs of all exercises.
 #[must_use]
 pub fn exercise_ids() -> Vec<&'static str> {
     let folders = SCENARIOS.get_dir("exercises").map(|dir| dir.dirs().collect::<Vec<_>>());
     let paths = folders.unwrap_or_default();
     let named = paths.iter().filter(|dir| dir.get_file(dir.path().join("exercise.ron")).is_some());
     let mut ids: Vec<&str> = named.filter_map(|dir| dir.path().file_name()?.to_str()).collect();
-    let own = own_paths().filter_map(|path| path.strip_prefix("scenarios/exercises/"));
-    ids.extend(own.filter_map(|path| path.strip_suffix("/exercise.ron")));
+    let custom = custom_paths().filter_map(|path| path.strip_prefix("scenarios/exercises/"));
+    ids.extend(custom.filter_map(|path| path.strip_suffix("/exercise.ron")));
     ids.sort_unstable();
     ids.dedup();
     ids
@@ -136,41 +140,41 @@ pub fn path_of(id: &str, file: &str) -> String {
     format!("scenarios/exercises/{id}/{file}")
 }
 
-/// The texts that travel with the program, as sources.
+/// Reads source files from the embedded assets.
 #[derive(Clone, Copy, Debug, Default)]
-pub struct Shelf;
+pub struct EmbeddedSources;
 
-impl Sources for Shelf {
+impl Sources for EmbeddedSources {
     fn read(&self, name: &str) -> Result<String, ReadError> {
         text(name).map(str::to_owned).ok_or(ReadError::NotFound)
     }
 }
 
-/// The learner's desk: the learner's own text, whatever else lies there, and behind it the shelf.
+/// Reads source files from the learner's workspace, falling back to the embedded assets.
 #[derive(Clone, Copy)]
-pub struct Desk<'d> {
-    /// What lies beside the learner's file.
+pub struct WorkspaceSources<'d> {
+    /// The files in the learner's workspace.
     pub disk: &'d dyn Sources,
 }
 
-impl std::fmt::Debug for Desk<'_> {
+impl std::fmt::Debug for WorkspaceSources<'_> {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         f.write_str("Desk")
     }
 }
 
-impl Sources for Desk<'_> {
+impl Sources for WorkspaceSources<'_> {
     fn read(&self, name: &str) -> Result<String, ReadError> {
         match self.disk.read(name) {
             Err(ReadError::NotFound) => {
-                let lead = format!("{DESK}/");
-                // A copy lies two folders below its root, as the exercise on the shelf does below
-                // `scenarios`: `../../manifests/x.yaml` means the same file from both.
-                let behind = match name.strip_prefix(&lead) {
+                let prefix = format!("{WORKSPACE_DIR}/");
+                // Workspace copies and embedded exercises are both two directories below their root, so
+                // `../../manifests/x.yaml` resolves to the same file.
+                let fallback = match name.strip_prefix(&prefix) {
                     Some(rest) => format!("scenarios/exercises/{rest}"),
                     None => format!("scenarios/{name}"),
                 };
-                text(&behind).map(str::to_owned).ok_or(ReadError::NotFound)
+                text(&fallback).map(str::to_owned).ok_or(ReadError::NotFound)
             }
             found => found,
         }

@@ -1,7 +1,7 @@
-//! One attempt at an exercise: the verdict on a save of the learner's file, and the runs behind it.
+//! An attempt at an exercise: the verdict for the learner's saved file, and the runs used to grade it.
 //!
-//! The runs can be opened in the dashboard: they have the seed and the steps of the judge's own, so
-//! the moment of a violation is the same moment there.
+//! The runs can be opened in the dashboard. They use the grader's seed and steps, so violations occur at the
+//! same times.
 
 use std::sync::Arc;
 
@@ -9,18 +9,21 @@ use crate::kernel::fnv;
 use crate::scenario::plan::Plan;
 use crate::texts::Lang;
 
-use super::exercise_schema::{Exercise, Kind};
-use super::grading::{self, Line, Verdict, Work};
-use super::grading_cases::{Trial, trials};
-use super::scenario_translations::Texts;
+use super::exercise_schema::{Exercise, ExerciseKind};
+use super::grading::{self, CheckResult, GradeReport, Submission};
+use super::grading_cases::{GradingRun, trials};
+use super::scenario_translations::ScenarioTranslations;
 use super::{incident_journal, prediction_checks};
 
-/// The seed on which a repair is judged first.
+#[doc(hidden)]
+pub use crate::aliases::exercise_attempt::*;
+
+/// The first seed used to grade a repair exercise.
 pub const FIRST_SEED: u64 = 1;
-/// Further seeds that a solution must pass: no lucky passes.
+/// Additional seeds that a solution must pass, to rule out lucky passes.
 pub const MORE_SEEDS: std::ops::RangeInclusive<u64> = 2..=21;
 
-/// As many seeds again, which only who knows the word of the class can name.
+/// A seed range of the same size, derived from the class's secret word.
 #[must_use]
 pub fn class_seeds(class: &str, id: &str) -> std::ops::RangeInclusive<u64> {
     let hash = fnv::hash_64(&format!("{class}\0{id}"));
@@ -28,135 +31,144 @@ pub fn class_seeds(class: &str, id: &str) -> std::ops::RangeInclusive<u64> {
     first..=first + (MORE_SEEDS.end() - MORE_SEEDS.start())
 }
 
-/// A run that a verdict speaks of.
+/// A run that a verdict refers to.
 #[derive(Clone, Debug)]
-pub struct Stretch {
-    /// The case; none is the plain run.
+pub struct GradedRun {
+    /// The case name, or `None` for the base run.
     pub case: Option<String>,
-    /// The file that it comes from: the learner's, or one that travels with the program.
+    /// The source file, either the learner's or an embedded one.
     pub file: String,
-    /// What is played.
+    /// The plan to run.
     pub plan: Arc<Plan>,
 }
 
-/// What became of one save.
+/// The result of grading a saved file.
 #[derive(Clone, Debug)]
-pub struct Attempt {
-    /// The learner's file, read.
-    pub work: Work,
-    /// The verdict.
-    pub verdict: Verdict,
-    /// The runs that can be looked at, the plain one first; none while a prediction is missing.
-    pub runs: Vec<Stretch>,
+pub struct ExerciseAttempt {
+    /// The learner's parsed file.
+    pub work: Submission,
+    /// The grading result.
+    pub verdict: GradeReport,
+    /// The runs available for viewing, base run first. Empty while a prediction is missing.
+    pub runs: Vec<GradedRun>,
 }
 
-impl Attempt {
-    /// Whether further seeds say something: not of answers, and not of a file whose difficulty is
-    /// gone, which every seed would pass, and not of a journal, which names the pods of one seed.
+impl ExerciseAttempt {
+    /// Whether to grade with more seeds. False for answers, for a file that removed the exercise's required
+    /// parts, and for a journal, whose pod names depend on the seed.
     #[must_use]
     pub fn wants_seeds(&self) -> bool {
-        let gone = |line: &Line| !line.held && line.name.starts_with("keep.");
+        let breaks_keep = |line: &CheckResult| !line.held && line.name.starts_with("keep.");
         let is_journal = self.runs.iter().any(|run| run.file.ends_with(incident_journal::FILE));
-        matches!(self.work, Work::Scenario(_))
+        matches!(self.work, Submission::Scenario(_))
             && !is_journal
-            && !self.verdict.lines.iter().any(gone)
+            && !self.verdict.lines.iter().any(breaks_keep)
     }
 }
 
-/// The seed of the first verdict: questions are about their scenario's own seed.
+/// The seed of the first verdict. `None` for questions, which use their scenario's seed.
 #[must_use]
 pub fn first_seed(exercise: &Exercise) -> Option<u64> {
     (!exercise.kind.answers()).then_some(FIRST_SEED)
 }
 
-/// Judges what the learner wrote.
+/// Grades the learner's work.
 ///
-/// Errors: why no run could be made, a mistake of the exercise.
-pub fn attempt(exercise: &Exercise, work: Work, lang: Lang) -> Result<Attempt, String> {
-    let verdict = grading::judge(exercise, &work, first_seed(exercise), lang)?;
+/// Errors: the run could not be built, which is a bug in the exercise.
+pub fn attempt(
+    exercise: &Exercise,
+    work: Submission,
+    lang: Lang,
+) -> Result<ExerciseAttempt, String> {
+    let verdict = grading::grade_submission(exercise, &work, first_seed(exercise), lang)?;
     let runs = match &work {
-        // Who has not predicted yet does not see the outcome.
-        Work::Answers(_) if exercise.kind == Kind::T && !verdict.open.is_empty() => Vec::new(),
-        Work::Answers(_) => {
-            let (file, plan) =
-                (prediction_checks::path(exercise), prediction_checks::plan(exercise)?);
-            vec![Stretch { case: None, file, plan: Arc::new(plan) }]
+        // Hide the outcome until the learner has made all predictions.
+        Submission::Answers(_) if exercise.kind == ExerciseKind::T && !verdict.open.is_empty() => {
+            Vec::new()
         }
-        Work::Scenario(both) => stretches(exercise, &both.0)?,
+        Submission::Answers(_) => {
+            let (file, plan) = (
+                prediction_checks::scenario_path(exercise),
+                prediction_checks::load_plan(exercise)?,
+            );
+            vec![GradedRun { case: None, file, plan: Arc::new(plan) }]
+        }
+        Submission::Scenario(scenario) => graded_runs(exercise, &scenario.0)?,
     };
-    Ok(Attempt { work, verdict, runs })
+    Ok(ExerciseAttempt { work, verdict, runs })
 }
 
-/// The plain run and every case, as the judge plays them: some bookmarks depend on what is judged.
-fn stretches(exercise: &Exercise, plan: &Plan) -> Result<Vec<Stretch>, String> {
-    let texts = Texts::of(exercise.lang);
-    let stretch = |trial: Trial<'_>| {
+/// The base run and every case, built as the grader builds them, because some bookmarks depend on the checks.
+fn graded_runs(exercise: &Exercise, plan: &Plan) -> Result<Vec<GradedRun>, String> {
+    let texts = ScenarioTranslations::of(exercise.lang);
+    let graded_run = |trial: GradingRun<'_>| {
         let mut plan = trial.plan(exercise, plan)?;
         texts.put_into(&mut plan);
-        if exercise.has_stage() {
+        if exercise.has_hidden_scenario() {
             plan.title.clone_from(&exercise.title);
             plan.steps.iter_mut().for_each(|step| step.note = exercise.worded(&step.note));
         }
         plan.seed = FIRST_SEED;
-        Ok(Stretch { case: trial.name(), file: exercise.desk_file(), plan: Arc::new(plan) })
+        Ok(GradedRun { case: trial.name(), file: exercise.desk_file(), plan: Arc::new(plan) })
     };
-    trials(exercise, None).into_iter().map(stretch).collect()
+    trials(exercise, None).into_iter().map(graded_run).collect()
 }
 
-/// The lines of a repair on another seed.
+/// The check results of a repair exercise with another seed.
 ///
 /// Errors: as [`attempt`].
-pub fn on_seed(
+pub fn grade_with_seed(
     exercise: &Exercise,
-    work: &Work,
+    work: &Submission,
     seed: u64,
     lang: Lang,
-) -> Result<Vec<Line>, String> {
-    let Work::Scenario(both) = work else { return Ok(Vec::new()) };
-    grading::checked(exercise, &both.0, Some(seed), lang)
+) -> Result<Vec<CheckResult>, String> {
+    let Submission::Scenario(scenario) = work else { return Ok(Vec::new()) };
+    grading::run_checks(exercise, &scenario.0, Some(seed), lang)
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::course::{exercise, grading::shelved};
+    use crate::course::{exercise, grading::load_embedded};
     use crate::lab::{Options, Timeline};
     use crate::narration::failure_cause;
 
-    fn tried(id: &str, file: &str) -> Attempt {
+    fn grade_file(id: &str, file: &str) -> ExerciseAttempt {
         let exercise = exercise(id).and_then(|loaded| loaded.value).expect("an exercise");
-        let work = shelved(&exercise, file).value.expect("its file is read");
+        let work = load_embedded(&exercise, file).value.expect("its file is read");
         attempt(&exercise, work, Lang::Tr).expect("it is judged")
     }
 
     #[test]
-    fn a_violation_can_be_gone_to_in_the_run_of_its_case() {
-        let tried = tried("14-b-alarmi-kisalt", "yanlis-cok-kisa.ron");
-        let line = tried.verdict.lines.iter().find(|line| line.name == "tahliye");
+    fn violation_is_reproduced_in_the_run_of_its_case() {
+        let graded = grade_file("14-b-alarmi-kisalt", "yanlis-cok-kisa.ron");
+        let line = graded.verdict.lines.iter().find(|line| line.name == "tahliye");
         let line = line.expect("the check of the case");
         assert!(!line.held);
         let (at, fact) = (line.at.expect("a moment"), line.fact.expect("a cause"));
-        let stretch = tried.runs.iter().find(|run| run.case == line.case).expect("its run");
-        assert_eq!(stretch.case.as_deref(), Some("dalgalanma"));
+        let graded_run = graded.runs.iter().find(|run| run.case == line.case).expect("its run");
+        assert_eq!(graded_run.case.as_deref(), Some("dalgalanma"));
         let mut timeline =
-            Timeline::new(stretch.plan.clone(), Options::default()).expect("it is built");
+            Timeline::new(graded_run.plan.clone(), Options::default()).expect("it is built");
         timeline.seek(at);
-        let seen = timeline.run().seen().expect("observed");
-        let evicted = seen.facts.iter().filter(|(_, fact)| fact.at == at).any(|(_, fact)| {
-            crate::observe::tell(fact, &seen.directory)
-                .iter()
-                .any(|told| format!("{told:?}").contains("TaintManagerEviction"))
-        });
+        let observation = timeline.run().seen().expect("observed");
+        let evicted =
+            observation.facts.iter().filter(|(_, fact)| fact.at == at).any(|(_, fact)| {
+                crate::observe::tell(fact, &observation.directory)
+                    .iter()
+                    .any(|text| format!("{text:?}").contains("TaintManagerEviction"))
+            });
         assert!(evicted, "the violation is seen at its moment");
         assert_eq!(
-            failure_cause::sentence(fact, seen, Lang::Tr),
+            failure_cause::sentence(fact, observation, Lang::Tr),
             line.cause,
             "the cause is the same there"
         );
     }
 
     #[test]
-    fn each_class_has_seeds_of_its_own() {
+    fn each_class_gets_distinct_seeds() {
         let seeds = class_seeds("9-A", "14-b");
         assert_eq!(seeds.clone().count(), MORE_SEEDS.count());
         assert_eq!(seeds, class_seeds("9-A", "14-b"));
@@ -164,8 +176,8 @@ mod tests {
     }
 
     #[test]
-    fn who_has_not_predicted_sees_no_run() {
-        assert!(tried("14-a-dugum-zaman-cizgisi", "start.ron").runs.is_empty());
-        assert_eq!(tried("14-a-dugum-zaman-cizgisi", "solution.ron").runs.len(), 1);
+    fn runs_are_hidden_until_predictions_are_complete() {
+        assert!(grade_file("14-a-dugum-zaman-cizgisi", "start.ron").runs.is_empty());
+        assert_eq!(grade_file("14-a-dugum-zaman-cizgisi", "solution.ron").runs.len(), 1);
     }
 }

@@ -1,4 +1,4 @@
-//! Verifies for its author that an exercise meets the requirements on exercises.
+//! Validates exercises for their authors.
 
 use unicode_width::UnicodeWidthStr as _;
 
@@ -17,206 +17,225 @@ use crate::texts::Lang;
 use crate::texts::course::Course;
 
 use super::exercise_attempt::first_seed;
-use super::exercise_files::{STAGE, Staged};
-use super::exercise_schema::{self, Exercise, Kind, Truth};
-use super::exercise_translation::english;
-use super::grading::{self, Work, judge, on_seeds};
+use super::exercise_files::{ExerciseSources, HIDDEN_SCENARIO_FILE};
+use super::exercise_schema::{self, Exercise, ExerciseKind, ExpectedAnswer};
+use super::exercise_translation::load_english;
+use super::grading::{self, Submission, grade_seeds, grade_submission};
 use super::grading_cases::trials;
-use super::grading_texts::Grading;
+use super::grading_texts::GradingMessage;
 use super::incident_journal;
 use super::{chapter, embedded_assets, prediction_checks, quiz, ron_loader, solution_variants};
 
-/// Rungs of a hint.
-const HINTS: usize = 4;
-/// Another good solution is tried on one of so many seeds: of a hundred, as many as a learner's.
-const VARIANT_SHARE: u64 = 5;
-/// Fewest near-misses of a built-in repair or incident.
-const NEAR_MISSES: usize = 2;
-/// Most lines of a task.
-const LINES_MAX: usize = 12;
-/// Most columns of a task.
-const COLUMNS_MAX: usize = 80;
+#[doc(hidden)]
+pub use crate::aliases::exercise_author_checks::*;
 
-/// Everything that is wrong with the exercises, each with its id in front; empty when all is well.
+const HINT_LEVELS: usize = 4;
+/// Alternative solutions run on this fraction of the seeds: 20 of 100, as many as a learner's solution.
+const VARIANT_SEED_DIVISOR: u64 = 5;
+/// The minimum number of near-miss solutions for a built-in repair or incident.
+const MIN_NEAR_MISSES: usize = 2;
+const MAX_TASK_LINES: usize = 12;
+const MAX_TASK_COLUMNS: usize = 80;
+
+/// Returns all problems in the given exercises, each prefixed with the exercise ID.
 #[must_use]
 pub fn verify(ids: &[&str], seeds: u64, lang: Lang) -> Vec<String> {
-    let mut wrong = Vec::new();
-    let mut seen: OrderedMap<String, &str> = OrderedMap::new();
+    let mut errors = Vec::new();
+    let mut ids_by_checks: OrderedMap<String, &str> = OrderedMap::new();
     for id in ids {
         let Some(loaded) = exercise_schema::exercise(id) else {
-            wrong.push(format!("{id}: {}", Course::NoExercise.fill(lang, &[("id", *id)])));
+            errors.push(format!("{id}: {}", Course::NoExercise.fill(lang, &[("id", *id)])));
             continue;
         };
         let Some(exercise) = &loaded.value else {
-            wrong.push(format!("{id}: {}", ron_loader::errors(&loaded, lang).trim_end()));
+            errors.push(format!("{id}: {}", ron_loader::errors(&loaded, lang).trim_end()));
             continue;
         };
-        let demands = format!(
+        let checks = format!(
             "{:?}",
             (&exercise.checks, &exercise.cases, &exercise.questions, &exercise.rules)
         );
-        if let Some(other) = seen.insert(demands, id) {
-            wrong.push(format!("{id}: {}", Course::SameChecks.fill(lang, &[("other", other)])));
+        if let Some(other) = ids_by_checks.insert(checks, id) {
+            errors.push(format!("{id}: {}", Course::SameChecks.fill(lang, &[("other", other)])));
         }
-        wrong
-            .extend(one(exercise, id, seeds, lang).into_iter().map(|text| format!("{id}: {text}")));
+        errors.extend(
+            verify_exercise(exercise, id, seeds, lang)
+                .into_iter()
+                .map(|text| format!("{id}: {text}")),
+        );
     }
-    wrong
+    errors
 }
 
-/// What cannot be read of the lessons and quizzes of a course of one's own.
+/// Returns the parse errors in the lessons and quizzes of a custom course.
 #[must_use]
-pub fn own_lessons(lang: Lang) -> Vec<String> {
-    let own = |paths: Vec<String>| {
-        let paths = paths.into_iter().filter(|path| embedded_assets::is_own(path));
+pub fn verify_custom_lessons(lang: Lang) -> Vec<String> {
+    let custom = |paths: Vec<String>| {
+        let paths = paths.into_iter().filter(|path| embedded_assets::is_custom(path));
         paths.filter_map(|path| Some((embedded_assets::text(&path)?, path)))
     };
-    let lessons = own(embedded_assets::chapters())
+    let lessons = custom(embedded_assets::chapters())
         .map(|(text, path)| ron_loader::errors(&chapter::parse(&path, text), lang));
-    let quizzes = own(embedded_assets::quizzes())
+    let quizzes = custom(embedded_assets::quizzes())
         .map(|(text, path)| ron_loader::errors(&quiz::parse(&path, text), lang));
-    lessons.chain(quizzes).filter(|wrong| !wrong.trim().is_empty()).collect()
+    lessons.chain(quizzes).filter(|errors| !errors.trim().is_empty()).collect()
 }
 
-fn one(exercise: &Exercise, id: &str, seeds: u64, lang: Lang) -> Vec<String> {
-    let mut wrong = Vec::new();
-    let mut demand = |held: bool, text: String| {
-        if !held {
-            wrong.push(text);
+fn verify_exercise(exercise: &Exercise, id: &str, seeds: u64, lang: Lang) -> Vec<String> {
+    let mut errors = Vec::new();
+    let mut require = |ok: bool, text: String| {
+        if !ok {
+            errors.push(text);
         }
     };
     let path = embedded_assets::path_of(id, "exercise.ron");
-    let written =
+    let declared =
         embedded_assets::text(&path).and_then(|text| exercise_schema::parse(&path, text).value);
-    let written = written.map(|exercise| exercise.id).unwrap_or_default();
-    demand(written == id, Course::WrongId.fill(lang, &[("id", written.as_str())]));
-    demand(exercise.hints.len() == HINTS, Course::FourHints.text(lang).to_owned());
-    // A teacher's own exercise needs no second language and no near-misses; what it has is tried.
-    let ours = embedded_assets::is_built_in(id);
-    for name in ["text.md"].into_iter().chain(ours.then_some("text.en.md")) {
+    let declared = declared.map(|exercise| exercise.id).unwrap_or_default();
+    require(declared == id, Course::WrongId.fill(lang, &[("id", declared.as_str())]));
+    require(exercise.hints.len() == HINT_LEVELS, Course::FourHints.text(lang).to_owned());
+    // Translations and near-misses are optional for custom exercises, but are checked if present.
+    let is_built_in = embedded_assets::is_built_in(id);
+    for name in ["text.md"].into_iter().chain(is_built_in.then_some("text.en.md")) {
         let text = embedded_assets::text(&embedded_assets::path_of(id, name)).unwrap_or_default();
-        let fits = text.lines().count() <= LINES_MAX
-            && text.lines().all(|line| line.width() <= COLUMNS_MAX)
+        let fits = text.lines().count() <= MAX_TASK_LINES
+            && text.lines().all(|line| line.width() <= MAX_TASK_COLUMNS)
             && !text.trim().is_empty();
-        demand(fits, Course::LongText.fill(lang, &[("file", name)]));
+        require(fits, Course::LongText.fill(lang, &[("file", name)]));
     }
-    let english = english(id);
-    let told = english.as_ref().map(|loaded| (ron_loader::errors(loaded, lang), &loaded.value));
-    let untold = match told {
-        Some((_, Some(english))) => exercise.untold(english).join(", "),
-        Some((wrong, None)) => wrong,
-        None if ours => "en.ron".to_owned(),
+    let english = load_english(id);
+    let translation =
+        english.as_ref().map(|loaded| (ron_loader::errors(loaded, lang), &loaded.value));
+    let untranslated = match translation {
+        Some((_, Some(english))) => exercise.missing_translations(english).join(", "),
+        Some((errors, None)) => errors,
+        None if is_built_in => "en.ron".to_owned(),
         None => String::new(),
     };
-    demand(untold.is_empty(), Course::NoEnglish.fill(lang, &[("names", untold.as_str())]));
+    require(
+        untranslated.is_empty(),
+        Course::NoEnglish.fill(lang, &[("names", untranslated.as_str())]),
+    );
     let empty =
         exercise.checks.is_empty() && exercise.questions.is_empty() && exercise.rules.is_empty();
-    demand(!empty, Course::NoChecks.text(lang).to_owned());
-    let known = |name: &Option<String>| {
+    require(!empty, Course::NoChecks.text(lang).to_owned());
+    let is_known = |name: &Option<String>| {
         name.as_ref().is_none_or(|name| exercise.cases.iter().any(|case| case.name == *name))
     };
-    let cases = exercise.checks.iter().all(|check| known(&check.case));
-    demand(cases, Course::UnknownCase.text(lang).to_owned());
-    let told = [&exercise.debrief.why, &exercise.debrief.real];
-    let told = !told.iter().any(|both| both.tr.trim().is_empty() || ours && both.en.is_empty());
-    demand(told, Course::NoDebrief.text(lang).to_owned());
-    let fewest = if exercise.kind == Kind::K { 1 } else { NEAR_MISSES };
-    let varied = exercise.almost.len() >= fewest && !exercise.also_right.is_empty();
-    demand(
-        varied || !ours || exercise.kind.answers(),
-        Grading::FewNearMisses.text(lang).to_owned(),
+    let cases = exercise.checks.iter().all(|check| is_known(&check.case));
+    require(cases, Course::UnknownCase.text(lang).to_owned());
+    let debrief = [&exercise.debrief.why, &exercise.debrief.real];
+    let has_debrief =
+        !debrief.iter().any(|text| text.tr.trim().is_empty() || is_built_in && text.en.is_empty());
+    require(has_debrief, Course::NoDebrief.text(lang).to_owned());
+    let min = if exercise.kind == ExerciseKind::K { 1 } else { MIN_NEAR_MISSES };
+    let varied = exercise.almost.len() >= min && !exercise.also_right.is_empty();
+    require(
+        varied || !is_built_in || exercise.kind.answers(),
+        GradingMessage::FewNearMisses.text(lang).to_owned(),
     );
-    wrong.extend(references(exercise, lang));
-    wrong.extend(names(exercise, lang));
-    wrong.extend(start(exercise, lang));
-    wrong.extend(solution(exercise, seeds, lang));
-    // A sample that is a near-miss was tried with those.
-    let is_tried =
-        |sample: &String| exercise.almost.iter().any(|it| it.name.as_ref() == Some(sample));
-    for mistake in exercise.misconceptions.iter().filter(|it| !is_tried(&it.sample)) {
-        let told = passes(exercise, &mistake.sample, lang).map(|verdict| verdict.note);
+    errors.extend(check_references(exercise, lang));
+    errors.extend(check_names(exercise, lang));
+    errors.extend(check_start_fails(exercise, lang));
+    errors.extend(check_solution(exercise, seeds, lang));
+    // Samples that are also near-misses have already been checked.
+    let is_tried = |sample: &String| {
+        exercise.almost.iter().any(|variant| variant.name.as_ref() == Some(sample))
+    };
+    for mistake in exercise.misconceptions.iter().filter(|mistake| !is_tried(&mistake.sample)) {
+        let note = grade_file(exercise, &mistake.sample, lang).map(|verdict| verdict.note);
         let args = [("sample", mistake.sample.as_str()), ("name", mistake.name.as_str())];
-        match told {
+        match note {
             Ok(Some((name, _))) if name == mistake.name => {}
-            Ok(_) => wrong.push(Course::NoNote.fill(lang, &args)),
-            Err(why) => wrong.push(why),
+            Ok(_) => errors.push(Course::NoNote.fill(lang, &args)),
+            Err(error) => errors.push(error),
         }
     }
-    wrong
+    errors
 }
 
-/// Files and checks that the exercise names and does not have.
-fn references(exercise: &Exercise, lang: Lang) -> Vec<String> {
+/// Reports references to missing files and checks.
+fn check_references(exercise: &Exercise, lang: Lang) -> Vec<String> {
     let starts = exercise.files.iter().map(|file| format!("start/{file}"));
     let files =
-        starts.chain(exercise.given.iter().cloned()).filter(|it| exercise.asset(it).is_none());
-    let mut wrong: Vec<String> =
-        files.map(|it| Grading::NoSuchFile.fill(lang, &[("file", it)])).collect();
-    let known: Vec<String> = (0..exercise.checks.len()).map(|it| exercise.check_name(it)).collect();
+        starts.chain(exercise.given.iter().cloned()).filter(|file| exercise.asset(file).is_none());
+    let mut errors: Vec<String> =
+        files.map(|file| GradingMessage::NoSuchFile.fill(lang, &[("file", file)])).collect();
+    let names: Vec<String> =
+        (0..exercise.checks.len()).map(|index| exercise.check_name(index)).collect();
     for case in &exercise.cases {
-        let unknown = case.checks.iter().filter(|name| !known.contains(name));
-        wrong.extend(unknown.map(|name| Grading::NoSuchCheck.fill(lang, &[("name", name)])));
+        let unknown = case.checks.iter().filter(|name| !names.contains(name));
+        errors
+            .extend(unknown.map(|name| GradingMessage::NoSuchCheck.fill(lang, &[("name", name)])));
         let is_idle = case.checks.is_empty()
-            && exercise.checks.iter().all(|it| it.case.as_ref() != Some(&case.name));
-        if is_idle && exercise.has_stage() {
-            wrong.push(Grading::IdleCase.fill(lang, &[("name", &case.name)]));
+            && exercise.checks.iter().all(|check| check.case.as_ref() != Some(&case.name));
+        if is_idle && exercise.has_hidden_scenario() {
+            errors.push(GradingMessage::IdleCase.fill(lang, &[("name", &case.name)]));
         }
     }
-    wrong
+    errors
 }
 
-/// Names and windows in the checks and questions that the scenario does not know.
-fn names(exercise: &Exercise, lang: Lang) -> Vec<String> {
-    let mut wrong = Vec::new();
-    let mut hold =
+/// Reports names and time windows in checks and questions that the scenario does not define.
+fn check_names(exercise: &Exercise, lang: Lang) -> Vec<String> {
+    let mut errors = Vec::new();
+    let mut validate =
         |(file, sources): (&str, &dyn Sources), steps: &[Step], expect: &[Expectation]| {
             let found = findings(file, Besides { steps, expect }, sources);
-            for one in found.iter().filter(|one| one.severity == Severity::Error) {
-                let args = [("file", file.to_owned()), ("what", one.message(lang))];
-                wrong.push(Course::NotInScenario.fill(lang, &args));
+            for error in found.iter().filter(|error| error.severity == Severity::Error) {
+                let args = [("file", file.to_owned()), ("what", error.message(lang))];
+                errors.push(Course::NotInScenario.fill(lang, &args));
             }
         };
     if exercise.kind.answers() {
         let truths = exercise.questions.iter().map(|question| &question.is);
         let expect: Vec<Expectation> = truths
-            .flat_map(|truth| prediction_checks::demands(truth).into_iter().chain(counted(truth)))
+            .flat_map(|truth| {
+                prediction_checks::required_expectations(truth)
+                    .into_iter()
+                    .chain(count_expectation(truth))
+            })
             .collect();
-        hold((&prediction_checks::path(exercise), &embedded_assets::Shelf), &[], &expect);
-        return wrong;
+        validate(
+            (&prediction_checks::scenario_path(exercise), &embedded_assets::EmbeddedSources),
+            &[],
+            &expect,
+        );
+        return errors;
     }
-    let disk = exercise.desk_with(exercise.authored(true));
-    let file = if exercise.has_stage() { STAGE } else { "solution.ron" };
+    let disk = exercise.workspace_with(exercise.reference_texts(true));
+    let file = if exercise.has_hidden_scenario() { HIDDEN_SCENARIO_FILE } else { "solution.ron" };
     // A check may name what the solution of an incident creates.
     let mut commands = Vec::new();
-    if let (Some(incident), Ok(Work::Scenario(both))) =
-        (&exercise.incident, loaded(exercise, "solution", lang))
+    if let (Some(incident), Ok(Submission::Scenario(scenario))) =
+        (&exercise.incident, load_work(exercise, "solution", lang))
     {
-        commands.extend(both.0.steps.into_iter().filter(|step| step.at > incident.opening()));
+        commands.extend(scenario.0.steps.into_iter().filter(|step| step.at > incident.opening()));
     }
-    let written = |step: PlannedStep| {
+    let to_step = |step: PlannedStep| {
         let at = Spanned::bare(Duration(step.at.since(SimTime::ZERO)));
         Step { at, action: step.action, note: step.note }
     };
     let origin = commands.last().map_or(SimTime::ZERO, |step| step.at);
     for trial in trials(exercise, None) {
-        // What cannot be read is reported with the solution.
+        // Load errors are reported by the solution check.
         let (Ok(text), Ok(steps)) = (trial.scenario(exercise, file), trial.steps(exercise, origin))
         else {
             continue;
         };
-        let steps: Vec<Step> = commands.iter().cloned().chain(steps).map(written).collect();
+        let steps: Vec<Step> = commands.iter().cloned().chain(steps).map(to_step).collect();
         let expect: Vec<Expectation> =
-            trial.checks(exercise).iter().map(|it| it.1.that.clone()).collect();
-        let sources = Staged { exercise, disk: &disk, scenario: Some(&text) };
-        hold((&sources.name(), &sources), &steps, &expect);
+            trial.checks(exercise).iter().map(|check| check.1.that.clone()).collect();
+        let sources = ExerciseSources { exercise, disk: &disk, scenario: Some(&text) };
+        validate((&sources.name(), &sources), &steps, &expect);
     }
-    wrong.dedup();
-    wrong
+    errors.dedup();
+    errors
 }
 
 /// The events that a question counts, as an expectation that always holds.
-fn counted(truth: &Truth) -> Option<Expectation> {
-    let Truth::Count(counted) = truth else { return None };
+fn count_expectation(truth: &ExpectedAnswer) -> Option<Expectation> {
+    let ExpectedAnswer::Count(counted) = truth else { return None };
     Some(Expectation::Count(Count {
         of: counted.of.clone(),
         at_least: Some(0),
@@ -228,94 +247,97 @@ fn counted(truth: &Truth) -> Option<Expectation> {
     }))
 }
 
-/// The verdict on a file of the exercise.
-fn passes(exercise: &Exercise, file: &str, lang: Lang) -> Result<grading::Verdict, String> {
-    judge(exercise, &loaded(exercise, file, lang)?, first_seed(exercise), lang)
+fn grade_file(exercise: &Exercise, file: &str, lang: Lang) -> Result<grading::GradeReport, String> {
+    grade_submission(exercise, &load_work(exercise, file, lang)?, first_seed(exercise), lang)
 }
 
-fn loaded(exercise: &Exercise, file: &str, lang: Lang) -> Result<Work, String> {
-    let loaded: Loaded<Work> = grading::shelved(exercise, file);
-    let wrong = ron_loader::errors(&loaded, lang);
-    loaded.value.ok_or(wrong)
+fn load_work(exercise: &Exercise, file: &str, lang: Lang) -> Result<Submission, String> {
+    let loaded: Loaded<Submission> = grading::load_embedded(exercise, file);
+    let errors = ron_loader::errors(&loaded, lang);
+    loaded.value.ok_or(errors)
 }
 
-fn start(exercise: &Exercise, lang: Lang) -> Option<String> {
-    match passes(exercise, "start", lang) {
+fn check_start_fails(exercise: &Exercise, lang: Lang) -> Option<String> {
+    match grade_file(exercise, "start", lang) {
         Ok(verdict) if !verdict.passed() => None,
         Ok(_) => Some(Course::StartPasses.text(lang).to_owned()),
-        Err(why) => Some(why),
+        Err(error) => Some(error),
     }
 }
 
-fn solution(exercise: &Exercise, seeds: u64, lang: Lang) -> Vec<String> {
-    let work = match loaded(exercise, "solution", lang) {
+fn check_solution(exercise: &Exercise, seeds: u64, lang: Lang) -> Vec<String> {
+    let work = match load_work(exercise, "solution", lang) {
         Ok(work) => work,
-        Err(why) => return vec![why],
+        Err(error) => return vec![error],
     };
-    let mut wrong = incident_journal::failed_commands(exercise, &work, lang);
-    match judge(exercise, &work, first_seed(exercise), lang) {
+    let mut errors = incident_journal::failed_commands(exercise, &work, lang);
+    match grade_submission(exercise, &work, first_seed(exercise), lang) {
         Ok(verdict) if verdict.passed() => {}
         Ok(verdict) => {
             for line in verdict.lines.iter().filter(|line| !line.held) {
                 let args = [("demand", line.demand.as_str()), ("seen", line.seen.as_str())];
-                wrong.push(Course::SolutionFails.fill(lang, &args));
+                errors.push(Course::SolutionFails.fill(lang, &args));
             }
             let open = verdict.open.join(", ");
             if !open.is_empty() {
-                wrong.push(Course::Open.fill(lang, &[("names", open)]));
+                errors.push(Course::Open.fill(lang, &[("names", open)]));
             }
         }
-        Err(why) => wrong.push(why),
+        Err(error) => errors.push(error),
     }
-    if !wrong.is_empty() {
-        return wrong;
+    if !errors.is_empty() {
+        return errors;
     }
-    match on_seeds(exercise, &work, 2..=seeds) {
+    match grade_seeds(exercise, &work, 2..=seeds) {
         Ok((_, None)) => {}
         Ok((_, Some(seed))) => {
-            wrong.push(Course::SeedFails.fill(lang, &[("seed", seed.to_string())]));
+            errors.push(Course::SeedFails.fill(lang, &[("seed", seed.to_string())]));
         }
-        Err(why) => wrong.push(why),
+        Err(error) => errors.push(error),
     }
-    wrong.extend(without_difficulty(exercise, &work, lang));
-    wrong.extend(old_solution(exercise, lang));
-    wrong.extend(solution_variants::lax(exercise, &work, lang));
-    wrong.extend(solution_variants::wrong(exercise, seeds.div_ceil(VARIANT_SHARE), lang));
-    wrong
+    errors.extend(check_steps_required(exercise, &work, lang));
+    errors.extend(check_legacy_solution(exercise, lang));
+    errors.extend(solution_variants::check_tolerances(exercise, &work, lang));
+    errors.extend(solution_variants::check_variants(
+        exercise,
+        seeds.div_ceil(VARIANT_SEED_DIVISOR),
+        lang,
+    ));
+    errors
 }
 
-/// A right answer of release 0.1.0 stays right after its exercise has become manifests.
-fn old_solution(exercise: &Exercise, lang: Lang) -> Option<String> {
+/// A correct 0.1.0 answer must still pass after its exercise was converted to manifests.
+fn check_legacy_solution(exercise: &Exercise, lang: Lang) -> Option<String> {
     let name = "solution.ron";
     exercise.asset(name).filter(|_| !exercise.files.is_empty())?;
-    let why = match passes(exercise, name, lang) {
+    let error = match grade_file(exercise, name, lang) {
         Ok(verdict) => verdict
             .lines
             .iter()
-            .find(|it| !it.held)
-            .map(|it| format!("{} ({})", it.demand, it.seen))?,
-        Err(why) => why,
+            .find(|line| !line.held)
+            .map(|line| format!("{} ({})", line.demand, line.seen))?,
+        Err(error) => error,
     };
-    Some(Grading::CorrectFails.fill(lang, &[("name", name), ("why", &why)]))
+    Some(GradingMessage::CorrectFails.fill(lang, &[("name", name), ("why", &error)]))
 }
 
-/// Whoever deletes the steps has solved nothing.
-fn without_difficulty(exercise: &Exercise, work: &Work, lang: Lang) -> Option<String> {
-    let Work::Scenario(both) = work else { return None };
-    if both.1.steps.is_empty() || exercise.has_stage() {
+/// Deleting the scenario's steps must not pass the exercise.
+fn check_steps_required(exercise: &Exercise, work: &Submission, lang: Lang) -> Option<String> {
+    let Submission::Scenario(scenario) = work else { return None };
+    if scenario.1.steps.is_empty() || exercise.has_hidden_scenario() {
         return None;
     }
-    let mut bare = both.clone();
-    bare.0.steps.clear();
-    bare.1.steps.clear();
-    match judge(exercise, &Work::Scenario(bare), Some(1), lang) {
+    let mut stripped = scenario.clone();
+    stripped.0.steps.clear();
+    stripped.1.steps.clear();
+    match grade_submission(exercise, &Submission::Scenario(stripped), Some(1), lang) {
         Ok(verdict) if !verdict.passed() => None,
         Ok(_) => Some(Course::DifficultyGone.text(lang).to_owned()),
-        Err(why) => Some(why),
+        Err(error) => Some(error),
     }
 }
 
-/// The former way to [`verify`] every exercise.
+/// The legacy entry point that calls [`verify`] on every exercise.
 #[doc(hidden)]
 #[must_use]
 pub fn verify_all(seeds: u64, lang: Lang) -> Vec<String> {
@@ -326,36 +348,36 @@ pub fn verify_all(seeds: u64, lang: Lang) -> Vec<String> {
 mod tests {
     use super::*;
 
-    fn known(id: &str) -> Exercise {
+    fn load_exercise(id: &str) -> Exercise {
         exercise_schema::exercise(id)
             .and_then(|loaded| loaded.value)
             .expect("an exercise of the shelf")
     }
 
     #[test]
-    fn a_name_in_a_check_that_the_scenario_does_not_have_is_reported() {
-        let mut shop = known("17-c-cogunluksuz-magaza");
-        assert_eq!(names(&shop, Lang::Tr), Vec::<String>::new());
+    fn unknown_name_in_a_check_is_reported() {
+        let mut shop = load_exercise("17-c-cogunluksuz-magaza");
+        assert_eq!(check_names(&shop, Lang::Tr), Vec::<String>::new());
         for check in &mut shop.checks {
             if let Expectation::Requests(requests) = &mut check.that {
                 requests.traffic = Some(Spanned::bare("musteriler".to_owned()));
             }
         }
-        let wrong = names(&shop, Lang::Tr);
-        assert!(matches!(wrong.as_slice(), [one] if one.contains("musteriler")), "{wrong:?}");
+        let errors = check_names(&shop, Lang::Tr);
+        assert!(matches!(errors.as_slice(), [error] if error.contains("musteriler")), "{errors:?}");
     }
 
     #[test]
-    fn a_name_in_a_question_or_a_case_is_held_against_the_scenario_too() {
-        let mut failure = known("14-a-dugum-zaman-cizgisi");
+    fn unknown_name_in_a_question_or_case_is_reported() {
+        let mut failure = load_exercise("14-a-dugum-zaman-cizgisi");
         failure.scenario = Some("first-cluster".to_owned());
-        let wrong = names(&failure, Lang::Tr);
-        assert!(wrong.iter().any(|one| one.contains("frontend")), "{wrong:?}");
-        let mut alarm = known("14-b-alarmi-kisalt");
-        let other = known("12-c-bolunmeyi-kur");
+        let errors = check_names(&failure, Lang::Tr);
+        assert!(errors.iter().any(|error| error.contains("frontend")), "{errors:?}");
+        let mut alarm = load_exercise("14-b-alarmi-kisalt");
+        let other = load_exercise("12-c-bolunmeyi-kur");
         alarm.cases.clone_from(&other.cases);
         assert!(
-            !names(&alarm, Lang::Tr).is_empty(),
+            !check_names(&alarm, Lang::Tr).is_empty(),
             "one etcd member only, the case strikes three"
         );
     }

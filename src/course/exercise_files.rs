@@ -1,4 +1,4 @@
-//! The files of an exercise in the learner's folder: which are laid out, which count, and their plan.
+//! Determines which exercise files the learner gets and which are graded, and loads their plan.
 //!
 //! An exercise with `files` or an `incident` has a scenario that the learner never gets, `stage.ron`.
 
@@ -12,48 +12,47 @@ use crate::scenario::source::{FileId, Place, ReadError, Sources, Texts, join};
 use crate::scenario::steps::Action;
 use crate::texts::{Key as _, Lang};
 
-use super::exercise_revision::{beside, without_comments};
-use super::exercise_schema::{Exercise, Part, spoken};
-use super::grading::{self, Work};
-use super::grading_texts::Grading;
+use super::exercise_revision::{without_comments, workspace_path};
+use super::exercise_schema::{Exercise, ScenarioPart, localized_exercise};
+use super::grading::{self, Submission};
+use super::grading_texts::GradingMessage;
 use super::{embedded_assets, incident_journal, ron_loader};
 
-/// The scenario that stays out of sight.
-pub(super) const STAGE: &str = "stage.ron";
-/// The learner's file of release 0.1.0.
-const OLD_ANSWER: &str = "scenario.ron";
+pub(super) const HIDDEN_SCENARIO_FILE: &str = "stage.ron";
+/// The learner's file name in release 0.1.0.
+const LEGACY_ANSWER_FILE: &str = "scenario.ron";
 
 impl Exercise {
-    /// Whether its scenario stays out of the learner's sight.
+    /// Whether the scenario is hidden from the learner.
     #[must_use]
-    pub fn has_stage(&self) -> bool {
+    pub fn has_hidden_scenario(&self) -> bool {
         !self.files.is_empty() || self.incident.is_some()
     }
 
     /// Whether a learner's solution must pass further seeds. Answers are about one run, and a
     /// journal names the pods of one run.
     #[must_use]
-    pub fn has_seeds(&self) -> bool {
+    pub fn needs_more_seeds(&self) -> bool {
         !self.kind.answers() && self.incident.is_none()
     }
 
-    /// The files that the learner writes, from the folder where Prova was started.
+    /// The paths of the files that the learner edits, relative to the working directory.
     #[must_use]
-    pub fn desk_files(&self) -> Vec<String> {
-        self.own_names().iter().map(|name| beside(self, name)).collect()
+    pub fn learner_paths(&self) -> Vec<String> {
+        self.learner_file_names().iter().map(|name| workspace_path(self, name)).collect()
     }
 
-    /// The same, and the answer of release 0.1.0 where the exercise has become manifests.
+    /// The learner's files, plus the 0.1.0 answer file if the exercise now uses manifests.
     #[must_use]
     pub fn watched_files(&self) -> Vec<String> {
-        self.desk_files().into_iter().chain(self.old_answer()).collect()
+        self.learner_paths().into_iter().chain(self.legacy_answer_path()).collect()
     }
 
-    fn old_answer(&self) -> Option<String> {
-        (!self.files.is_empty()).then(|| beside(self, OLD_ANSWER))
+    fn legacy_answer_path(&self) -> Option<String> {
+        (!self.files.is_empty()).then(|| workspace_path(self, LEGACY_ANSWER_FILE))
     }
 
-    pub(super) fn own_names(&self) -> Vec<&str> {
+    pub(super) fn learner_file_names(&self) -> Vec<&str> {
         if self.incident.is_some() {
             vec![incident_journal::FILE]
         } else if self.files.is_empty() {
@@ -63,13 +62,16 @@ impl Exercise {
         }
     }
 
-    /// A file in the exercise's folder of the course.
+    /// Reads a file from the exercise's course directory.
     pub(super) fn asset(&self, file: &str) -> Option<&'static str> {
-        embedded_assets::text(&join(&embedded_assets::path_of(&self.id, STAGE), file))
+        embedded_assets::text(&join(
+            &embedded_assets::path_of(&self.id, HIDDEN_SCENARIO_FILE),
+            file,
+        ))
     }
 
-    /// The texts of the learner's files at the start or in the solution, as the author wrote them.
-    pub(super) fn authored(&self, is_solved: bool) -> Vec<String> {
+    /// The starter or solution contents of the learner's files.
+    pub(super) fn reference_texts(&self, is_solved: bool) -> Vec<String> {
         let text = |name: &str| match (self.incident.is_some(), self.files.is_empty(), is_solved) {
             (true, _, true) => self.asset("solution.sh"),
             (true, _, false) => None,
@@ -80,28 +82,31 @@ impl Exercise {
                 .flatten()
                 .or_else(|| self.asset(&format!("start/{name}"))),
         };
-        self.own_names().into_iter().map(|name| text(name).unwrap_or_default().to_owned()).collect()
+        self.learner_file_names()
+            .into_iter()
+            .map(|name| text(name).unwrap_or_default().to_owned())
+            .collect()
     }
 
-    /// Every file that the learner gets besides the task, with its text; their own come first.
+    /// The path and contents of every file that the learner gets except the task, editable files first.
     #[must_use]
     pub fn handouts(&self) -> Vec<(String, String)> {
-        let mut own = self.authored(false);
+        let mut texts = self.reference_texts(false);
         if self.incident.is_some() {
-            own = vec![format!("{}\n", Grading::JournalHead.text(self.lang))];
+            texts = vec![format!("{}\n", GradingMessage::JournalHead.text(self.lang))];
         }
-        let given = self.given.iter().filter_map(|path| {
-            Some((beside(self, path.rsplit('/').next()?), self.asset(path)?.to_owned()))
+        let provided = self.given.iter().filter_map(|path| {
+            Some((workspace_path(self, path.rsplit('/').next()?), self.asset(path)?.to_owned()))
         });
-        let all = self.desk_files().into_iter().zip(own).chain(given);
+        let all = self.learner_paths().into_iter().zip(texts).chain(provided);
         all.map(|(name, text)| (name, self.worded(&text))).collect()
     }
 
-    /// The author's solution, to be shown.
+    /// The reference solution, formatted for display.
     #[must_use]
     pub fn solution_text(&self) -> String {
-        let texts = self.authored(true);
-        if !self.has_stage() {
+        let texts = self.reference_texts(true);
+        if !self.has_hidden_scenario() {
             return self.with_own_names(&texts.concat());
         }
         let named = self.files.iter().zip(&texts).map(|(name, text)| format!("# {name}\n{text}"));
@@ -110,184 +115,208 @@ impl Exercise {
         self.worded(&text)
     }
 
-    /// The files that are graded. An answer of release 0.1.0 counts until a manifest is changed.
+    /// The files to grade. A 0.1.0 answer is used until a manifest is edited.
     #[must_use]
-    pub fn counted_files(&self, disk: &dyn Sources) -> Vec<String> {
-        let own = self.desk_files();
-        let Some(old) = self.old_answer() else { return own };
-        let is_begun = |read: Result<String, ReadError>| match read {
-            Ok(text) => !self.is_start(&text),
-            Err(why) => why != ReadError::NotFound,
+    pub fn graded_files(&self, disk: &dyn Sources) -> Vec<String> {
+        let paths = self.learner_paths();
+        let Some(old) = self.legacy_answer_path() else { return paths };
+        let is_edited = |read: Result<String, ReadError>| match read {
+            Ok(text) => !self.is_starter_text(&text),
+            Err(error) => error != ReadError::NotFound,
         };
         let is_absent = |name: &String| disk.read(name) == Err(ReadError::NotFound);
         let counts = !is_absent(&old)
-            && (own.iter().all(is_absent)
-                || is_begun(disk.read(&old)) && !own.iter().any(|name| is_begun(disk.read(name))));
-        if counts { vec![old] } else { own }
+            && (paths.iter().all(is_absent)
+                || is_edited(disk.read(&old))
+                    && !paths.iter().any(|name| is_edited(disk.read(name))));
+        if counts { vec![old] } else { paths }
     }
 
-    /// Which form is graded, where the folder holds an answer of release 0.1.0.
+    /// If the directory contains a 0.1.0 answer, a notice about which format is graded.
     #[must_use]
-    pub fn form_notice(&self, disk: &dyn Sources) -> Option<String> {
-        let old = self.old_answer().filter(|old| disk.read(old).is_ok())?;
-        let counts = self.counted_files(disk).contains(&old);
-        let key = if counts { Grading::OldAnswerCounts } else { Grading::ManifestsCount };
+    pub fn legacy_format_notice(&self, disk: &dyn Sources) -> Option<String> {
+        let old = self.legacy_answer_path().filter(|old| disk.read(old).is_ok())?;
+        let counts = self.graded_files(disk).contains(&old);
+        let key =
+            if counts { GradingMessage::OldAnswerCounts } else { GradingMessage::ManifestsCount };
         Some(key.fill(self.lang, &[("old", old)]))
     }
 
-    /// The text of the files that are graded, one after the other.
+    /// The concatenated contents of the graded files.
     #[must_use]
     pub fn learner_text(&self, disk: &dyn Sources) -> String {
-        let texts = self.counted_files(disk).into_iter().filter_map(|name| disk.read(&name).ok());
+        let texts = self.graded_files(disk).into_iter().filter_map(|name| disk.read(&name).ok());
         texts.collect::<Vec<_>>().join("\n")
     }
 
-    /// Whether a text is what the learner got, in either language: one file or all of them.
+    /// Whether `text` equals one or all of the starter files, in either language.
     #[must_use]
-    pub fn is_start(&self, text: &str) -> bool {
+    pub fn is_starter_text(&self, text: &str) -> bool {
         let text = without_comments(text);
         if self.incident.is_some() {
             return text.lines().all(|line| line.starts_with("at "));
         }
-        let mut starts = self.authored(false);
+        let mut starts = self.reference_texts(false);
         starts.push(starts.join("\n"));
         starts.extend(self.asset("start.ron").map(str::to_owned));
-        let english = spoken(&self.id, Lang::En).and_then(|loaded| loaded.value);
+        let english = localized_exercise(&self.id, Lang::En).and_then(|loaded| loaded.value);
         starts.iter().any(|start| {
             without_comments(start) == text
-                || english.as_ref().is_some_and(|it| without_comments(&it.worded(start)) == text)
+                || english
+                    .as_ref()
+                    .is_some_and(|english| without_comments(&english.worded(start)) == text)
         })
     }
 
-    /// These texts as the learner's files.
-    pub(super) fn desk_with(&self, texts: Vec<String>) -> Texts {
-        let files = self.desk_files().into_iter().zip(texts);
-        files.fold(Texts::new(), |desk, (name, text)| desk.with(name, text))
+    /// Builds an in-memory workspace with `texts` as the learner's files.
+    pub(super) fn workspace_with(&self, texts: Vec<String>) -> Texts {
+        let files = self.learner_paths().into_iter().zip(texts);
+        files.fold(Texts::new(), |workspace, (name, text)| workspace.with(name, text))
     }
 
-    /// Whether a step applies one of the learner's manifests.
-    pub(super) fn is_own_step(&self, action: &Action) -> bool {
+    pub(super) fn applies_learner_manifest(&self, action: &Action) -> bool {
         let Action::Apply(apply) = action else { return false };
         matches!(&apply.manifest.value, Apply::File(name) if self.files.contains(name))
     }
 }
 
-/// The course's files as if they lay in the learner's folder. Only the learner's own come from `disk`.
-pub(super) struct Staged<'s> {
+/// Overlays the learner's files from `disk` on the course's files.
+pub(super) struct ExerciseSources<'s> {
     pub(super) exercise: &'s Exercise,
     pub(super) disk: &'s dyn Sources,
-    /// A text in place of the scenario.
+    /// Overrides the contents of the hidden scenario.
     pub(super) scenario: Option<&'s str>,
 }
 
-impl Staged<'_> {
+impl ExerciseSources<'_> {
     /// The name of the scenario.
     pub(super) fn name(&self) -> String {
-        beside(self.exercise, STAGE)
+        workspace_path(self.exercise, HIDDEN_SCENARIO_FILE)
     }
 }
 
-impl Sources for Staged<'_> {
+impl Sources for ExerciseSources<'_> {
     fn read(&self, name: &str) -> Result<String, ReadError> {
         if let Some(text) = self.scenario.filter(|_| name == self.name()) {
             return Ok(text.to_owned());
         }
-        if self.exercise.desk_files().iter().any(|own| own == name) {
+        if self.exercise.learner_paths().iter().any(|path| path == name) {
             return self.disk.read(name);
         }
-        embedded_assets::Desk { disk: &Texts::new() }.read(name)
+        embedded_assets::WorkspaceSources { disk: &Texts::new() }.read(name)
     }
 }
 
-/// Reads the files that count.
-pub(super) fn load(exercise: &Exercise, disk: &dyn Sources) -> Loaded<Work> {
+/// Loads the graded files.
+pub(super) fn load(exercise: &Exercise, disk: &dyn Sources) -> Loaded<Submission> {
     if exercise.incident.is_some() {
         return incident_journal::load(exercise, disk);
     }
-    match exercise.old_answer().filter(|old| exercise.counted_files(disk).contains(old)) {
-        Some(old) => old_answer(exercise, &old, disk),
-        None => stage(exercise, disk),
+    match exercise.legacy_answer_path().filter(|old| exercise.graded_files(disk).contains(old)) {
+        Some(old) => load_legacy_answer(exercise, &old, disk),
+        None => load_hidden_scenario(exercise, disk),
     }
 }
 
-/// The stage with the learner's manifests in it.
-pub(super) fn stage(exercise: &Exercise, disk: &dyn Sources) -> Loaded<Work> {
-    let sources = Staged { exercise, disk, scenario: None };
-    let mut loaded = grading::scenario(&sources.name(), &sources);
+/// Loads the hidden scenario with the learner's manifests.
+pub(super) fn load_hidden_scenario(exercise: &Exercise, disk: &dyn Sources) -> Loaded<Submission> {
+    let sources = ExerciseSources { exercise, disk, scenario: None };
+    let mut loaded = grading::load_scenario(&sources.name(), &sources);
     if loaded.value.is_none()
         && !exercise.files.is_empty()
-        && !exercise.is_start(&exercise.learner_text(disk))
+        && !exercise.is_starter_text(&exercise.learner_text(disk))
     {
-        point_at_own_files(&mut loaded, &exercise.desk_files());
+        relocate_diagnostics(&mut loaded, &exercise.learner_paths());
     }
     loaded
 }
 
-/// Moves the diagnostics out of the stage, which the learner cannot look at.
-fn point_at_own_files(loaded: &mut Loaded<Work>, own: &[String]) {
+/// Moves diagnostics from the hidden scenario to the learner's files.
+fn relocate_diagnostics(loaded: &mut Loaded<Submission>, paths: &[String]) {
     let Loaded { files, diagnostics, .. } = loaded;
-    // A file that is no manifest was not taken in, and nothing of it is quoted.
+    // A file that is not a manifest was never loaded, so it has no text to quote.
     let mut top_of = |name: &String| {
-        let known = files.iter().position(|file| file.name == *name).map(FileId);
-        Place { file: known.unwrap_or_else(|| files.add(name, "")), ..Place::default() }
+        let existing = files.iter().position(|file| file.name == *name).map(FileId);
+        Place { file: existing.unwrap_or_else(|| files.add(name, "")), ..Place::default() }
     };
-    let is_in_stage = |it: &Diagnostic| it.place.file == FileId(0);
-    for found in diagnostics.iter_mut().filter(|it| is_in_stage(it)) {
+    let is_hidden = |diagnostic: &Diagnostic| diagnostic.place.file == FileId(0);
+    for diagnostic in diagnostics.iter_mut().filter(|diagnostic| is_hidden(diagnostic)) {
         let is_named = |name: &&String| {
-            found.args.iter().any(|(_, arg)| matches!(arg, Arg::Text(text) if text == *name))
+            diagnostic.args.iter().any(|(_, arg)| matches!(arg, Arg::Text(text) if text == *name))
         };
-        if let Some(name) = own.iter().find(is_named) {
-            found.place = top_of(name);
+        if let Some(name) = paths.iter().find(is_named) {
+            diagnostic.place = top_of(name);
         }
     }
-    // An object that cannot be read is missed by the steps too; that is no second mistake.
-    if diagnostics.iter().any(|it| !is_in_stage(it) && it.severity == Severity::Error) {
-        diagnostics.retain(|it| !is_in_stage(it));
+    // An invalid object also breaks the steps that refer to it. Drop those follow-up errors.
+    if diagnostics
+        .iter()
+        .any(|diagnostic| !is_hidden(diagnostic) && diagnostic.severity == Severity::Error)
+    {
+        diagnostics.retain(|diagnostic| !is_hidden(diagnostic));
     }
     // A step may name an object that the learner has renamed.
-    let Some(first) = own.first() else { return };
-    diagnostics.iter_mut().filter(|it| is_in_stage(it)).for_each(|it| it.place = top_of(first));
+    let Some(first) = paths.first() else { return };
+    diagnostics
+        .iter_mut()
+        .filter(|diagnostic| is_hidden(diagnostic))
+        .for_each(|diagnostic| diagnostic.place = top_of(first));
 }
 
-/// The plan of the author's start.
+/// The plan built from the starter files.
 ///
-/// Errors: it cannot be read.
+/// Errors: the starter files cannot be loaded.
 pub(super) fn start_plan(exercise: &Exercise) -> Result<Plan, String> {
-    let loaded = grading::shelved(exercise, "start");
-    let wrong = ron_loader::errors(&loaded, exercise.lang);
+    let loaded = grading::load_embedded(exercise, "start");
+    let errors = ron_loader::errors(&loaded, exercise.lang);
     match loaded.value {
-        Some(Work::Scenario(both)) => Ok(both.0),
-        Some(Work::Answers(_)) | None => Err(wrong),
+        Some(Submission::Scenario(scenario)) => Ok(scenario.0),
+        Some(Submission::Answers(_)) | None => Err(errors),
     }
 }
 
-/// The objects of the start that are in none of the learner's manifests.
-pub(super) fn given_objects(exercise: &Exercise, start: &Plan) -> Vec<Object> {
-    let disk = exercise.desk_with(exercise.authored(false));
-    let sources = Staged { exercise, disk: &disk, scenario: None };
+/// The initial objects that are not in the learner's manifests.
+pub(super) fn provided_objects(exercise: &Exercise, start: &Plan) -> Vec<Object> {
+    let disk = exercise.workspace_with(exercise.reference_texts(false));
+    let sources = ExerciseSources { exercise, disk: &disk, scenario: None };
     let read = |file: &String| {
         action_with_objects(&format!("apply({file:?})"), &sources.name(), &sources, exercise.lang)
     };
-    let own: Vec<Object> = exercise.files.iter().flat_map(read).flat_map(|it| it.1).collect();
-    start.objects.iter().filter(|it| !own.iter().any(|own| is_namesake(it, own))).cloned().collect()
+    let editable: Vec<Object> =
+        exercise.files.iter().flat_map(read).flat_map(|step| step.1).collect();
+    start
+        .objects
+        .iter()
+        .filter(|object| !editable.iter().any(|other| has_same_identity(object, other)))
+        .cloned()
+        .collect()
 }
 
-pub(super) fn is_namesake(one: &Object, other: &Object) -> bool {
-    one.kind() == other.kind() && one.key() == other.key()
+pub(super) fn has_same_identity(left: &Object, right: &Object) -> bool {
+    left.kind() == right.kind() && left.key() == right.key()
 }
 
-/// An answer of release 0.1.0: its objects on today's stage, so that the same checks judge it.
-pub(super) fn old_answer(exercise: &Exercise, name: &str, sources: &dyn Sources) -> Loaded<Work> {
-    let mut loaded = grading::scenario(name, sources);
-    let Some(Work::Scenario(both)) = &mut loaded.value else { return loaded };
-    let Ok(mut plan) = start_plan(exercise) else { return grading::shelved(exercise, "start") };
-    let (old, _): &mut (Plan, Scenario) = both;
-    let given = given_objects(exercise, &plan);
-    let own = old.objects.iter().filter(|it| !given.iter().any(|own| is_namesake(it, own)));
-    plan.objects = given.iter().chain(own).cloned().collect();
-    plan.further.retain(|place| *place <= plan.objects.len());
+/// Loads the objects of a 0.1.0 answer into the current hidden scenario, so that the same checks apply.
+pub(super) fn load_legacy_answer(
+    exercise: &Exercise,
+    name: &str,
+    sources: &dyn Sources,
+) -> Loaded<Submission> {
+    let mut loaded = grading::load_scenario(name, sources);
+    let Some(Submission::Scenario(scenario)) = &mut loaded.value else { return loaded };
+    let Ok(mut plan) = start_plan(exercise) else {
+        return grading::load_embedded(exercise, "start");
+    };
+    let (old, _): &mut (Plan, Scenario) = scenario;
+    let provided = provided_objects(exercise, &plan);
+    let edited = old
+        .objects
+        .iter()
+        .filter(|object| !provided.iter().any(|other| has_same_identity(object, other)));
+    plan.objects = provided.iter().chain(edited).cloned().collect();
+    plan.further.retain(|index| *index <= plan.objects.len());
     plan.doubts.clone_from(&old.doubts);
-    if !exercise.keep.contains(&Part::Steps) {
+    if !exercise.keep.contains(&ScenarioPart::Steps) {
         plan.steps.clone_from(&old.steps);
     }
     *old = plan;

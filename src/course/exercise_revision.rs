@@ -1,11 +1,11 @@
-//! Whether a learner's file was begun with the current revision of its exercise.
+//! Detects whether a learner's file was started from the current revision of its exercise.
 //!
-//! The evidence, from the most reliable on:
-//! - the exercise's [`fingerprint`], written beside the learner's file when it is laid out;
-//! - in a folder of 0.1.0 or before, which has none: the task text that was laid out then, and the
-//!   fingerprints of that release;
+//! The evidence, most reliable first:
+//! - the exercise's [`fingerprint`], saved next to the learner's file when it is created;
+//! - for directories from 0.1.0 or earlier, which have none: the saved task text and that release's
+//!   fingerprints;
 //! - the file itself, compared with the `earlier.ron`, `earlier-2.ron` … of the exercise;
-//! - the progress, which knows the very text that solved the exercise.
+//! - the progress record, which identifies the exact text that solved the exercise.
 
 use std::fmt::Write as _;
 
@@ -16,24 +16,24 @@ use crate::scenario::syntax_tree::{Name, Node, Value};
 use crate::texts::version_compatibility::Compatibility;
 use crate::texts::{Key as _, Lang, fold};
 
-use super::exercise_files::STAGE;
-use super::exercise_schema::{Exercise, Truth};
-use super::grading::{self, Line, Verdict, Work};
-use super::learner_answers::{Answer, Answers};
-use super::learner_progress::{self, Record, State};
-use super::ron_loader::{self, Reading};
+use super::exercise_files::HIDDEN_SCENARIO_FILE;
+use super::exercise_schema::{Exercise, ExpectedAnswer};
+use super::grading::{self, CheckResult, GradeReport, Submission};
+use super::learner_answers::{LearnerAnswer, LearnerAnswers};
+use super::learner_progress::{self, ExerciseRecord, ExerciseState};
+use super::ron_loader::{self, RonLoader};
 use super::{embedded_assets, prediction_checks};
 
-/// The file with the fingerprint, in the learner's folder of an exercise.
+/// The fingerprint file in the learner's exercise directory.
 pub const FINGERPRINT_FILE: &str = "revision.txt";
 /// The task text, in the same folder.
 pub const TASK_FILE: &str = "text.md";
 
 /// The id and the fingerprint of each exercise of 0.1.0, which wrote no [`FINGERPRINT_FILE`].
-const OF_0_1_0: &str = include_str!("revisions-0.1.0.txt");
+const FINGERPRINTS_0_1_0: &str = include_str!("revisions-0.1.0.txt");
 
 /// The fields of an `exercise.ron` that decide whether a file passes.
-const JUDGED: [&str; 12] = [
+const GRADED_FIELDS: [&str; 12] = [
     "kind",
     "keep",
     "shrink_to",
@@ -47,98 +47,99 @@ const JUDGED: [&str; 12] = [
     "rules",
     "waives",
 ];
-/// Fields that decide nothing: prose, and what the exercise's own checks replace.
-const UNJUDGED: [&str; 6] = ["title", "notes", "note", "ask", "bookmarks", "expect"];
+/// Fields that do not affect grading: prose, and fields that the exercise's checks replace.
+const UNGRADED_FIELDS: [&str; 6] = ["title", "notes", "note", "ask", "bookmarks", "expect"];
 
-/// How a learner's file relates to the exercise as it is now.
+/// How a learner's file relates to the current revision of the exercise.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 #[non_exhaustive]
-pub enum Revision {
-    /// It was begun with this revision.
+pub enum RevisionStatus {
+    /// The file was started from the current revision.
     #[default]
     Current,
-    /// It was begun with another one.
+    /// The file was started from a different revision.
     Changed,
-    /// It was begun with a revision that was not recorded.
+    /// The file's original revision was not recorded.
     Unknown,
-    /// It solved the exercise once and fails now.
+    /// The file passed before but fails now.
     SolvedBefore,
 }
 
-impl Revision {
-    /// What the learner's folder of the exercise shows.
+impl RevisionStatus {
+    /// Determines the status from the learner's exercise directory.
     #[must_use]
-    pub fn of_folder(exercise: &Exercise, disk: &dyn Sources) -> Revision {
-        let compared = |begun: &str| {
-            if begun.trim() == fingerprint(exercise) {
-                Revision::Current
+    pub fn from_workspace(exercise: &Exercise, disk: &dyn Sources) -> RevisionStatus {
+        let compare = |recorded: &str| {
+            if recorded.trim() == fingerprint(exercise) {
+                RevisionStatus::Current
             } else {
-                Revision::Changed
+                RevisionStatus::Changed
             }
         };
-        if let Ok(begun) = disk.read(&beside(exercise, FINGERPRINT_FILE)) {
-            return compared(&begun);
+        if let Ok(recorded) = disk.read(&workspace_path(exercise, FINGERPRINT_FILE)) {
+            return compare(&recorded);
         }
-        match disk.read(&beside(exercise, TASK_FILE)) {
-            Ok(task) if !is_current_task(exercise, &task) => return Revision::Changed,
-            // No version laid this folder out. (That of a program never had a task text.)
-            Err(_) if exercise.program.is_none() => return Revision::Current,
+        match disk.read(&workspace_path(exercise, TASK_FILE)) {
+            Ok(task) if !is_current_task(exercise, &task) => return RevisionStatus::Changed,
+            // Prova did not create this directory. (Programming exercises never had a task file.)
+            Err(_) if exercise.program.is_none() => return RevisionStatus::Current,
             Ok(_) | Err(_) => {}
         }
-        let is_own =
-            |file: &&str| embedded_assets::is_own(&embedded_assets::path_of(&exercise.id, file));
-        if ["exercise.ron", "start.ron"].iter().any(is_own) {
-            return Revision::Unknown;
+        let is_custom =
+            |file: &&str| embedded_assets::is_custom(&embedded_assets::path_of(&exercise.id, file));
+        if ["exercise.ron", "start.ron"].iter().any(is_custom) {
+            return RevisionStatus::Unknown;
         }
-        let mut released = OF_0_1_0.lines().filter_map(|line| line.split_once(' '));
-        let begun = released.find(|(id, _)| *id == exercise.id);
-        begun.map_or(Revision::Unknown, |(_, begun)| compared(begun))
+        let mut released = FINGERPRINTS_0_1_0.lines().filter_map(|line| line.split_once(' '));
+        let recorded = released.find(|(id, _)| *id == exercise.id);
+        recorded.map_or(RevisionStatus::Unknown, |(_, recorded)| compare(recorded))
     }
 
-    /// Adds what the learner's file shows; `None` is a file that cannot be read.
+    /// Refines the status using the learner's file, which is `None` if it cannot be parsed.
     ///
     /// A revision stays unknown only if the file does not fit the current one.
     #[must_use]
-    pub fn with_work(self, exercise: &Exercise, work: Option<&Work>) -> Revision {
-        match work.filter(|work| !fits_current(exercise, work)) {
-            Some(work) if fits_earlier(exercise, work) => Revision::Changed,
-            None if self == Revision::Unknown => Revision::Current,
+    pub fn with_work(self, exercise: &Exercise, work: Option<&Submission>) -> RevisionStatus {
+        match work.filter(|work| !matches_current_revision(exercise, work)) {
+            Some(work) if matches_earlier_revision(exercise, work) => RevisionStatus::Changed,
+            None if self == RevisionStatus::Unknown => RevisionStatus::Current,
             Some(_) | None => self,
         }
     }
 
-    /// Adds what the progress knows about a text that has just failed.
+    /// Refines the status using the progress record, after `text` has failed.
     #[must_use]
-    pub fn with_failure(self, record: Option<&Record>, text: &str) -> Revision {
-        let solved = |record: &Record| {
-            record.state == State::Done && record.solved_by == learner_progress::fingerprint(text)
+    pub fn with_failure(self, record: Option<&ExerciseRecord>, text: &str) -> RevisionStatus {
+        let solved = |record: &ExerciseRecord| {
+            record.state == ExerciseState::Done
+                && record.solved_by == learner_progress::fingerprint(text)
         };
-        let is_news = self != Revision::Changed && record.is_some_and(solved);
-        if is_news { Revision::SolvedBefore } else { self }
+        let is_regression = self != RevisionStatus::Changed && record.is_some_and(solved);
+        if is_regression { RevisionStatus::SolvedBefore } else { self }
     }
 
-    /// What the learner is told; nothing about the current revision.
+    /// The notice to show the learner, or `None` for the current revision.
     #[must_use]
     pub fn notice(self) -> Option<Compatibility> {
         match self {
-            Revision::Current => None,
-            Revision::Changed => Some(Compatibility::ExerciseChanged),
-            Revision::Unknown => Some(Compatibility::ExerciseMayHaveChanged),
-            Revision::SolvedBefore => Some(Compatibility::SolvedBefore),
+            RevisionStatus::Current => None,
+            RevisionStatus::Changed => Some(Compatibility::ExerciseChanged),
+            RevisionStatus::Unknown => Some(Compatibility::ExerciseMayHaveChanged),
+            RevisionStatus::SolvedBefore => Some(Compatibility::SolvedBefore),
         }
     }
 
-    /// Whether the verdict goes into the progress: a failure that the exercise may have caused
-    /// does not.
+    /// Whether to record the verdict in the progress. Failures that an exercise change may have caused are
+    /// not recorded.
     #[must_use]
-    pub fn counts(self, verdict: &Verdict) -> bool {
-        self == Revision::Current || verdict.passed()
+    pub fn counts(self, verdict: &GradeReport) -> bool {
+        self == RevisionStatus::Current || verdict.passed()
     }
 
-    /// Takes out of a verdict what would blame the learner for a change of the exercise. What
-    /// failed still fails.
-    pub fn remove_blame(self, verdict: &mut Verdict, lang: Lang) {
-        if self == Revision::Current {
+    /// Rewrites messages that would blame the learner for a change in the exercise. Failed checks stay
+    /// failed.
+    pub fn neutralize_messages(self, verdict: &mut GradeReport, lang: Lang) {
+        if self == RevisionStatus::Current {
             return;
         }
         verdict.note = None;
@@ -152,8 +153,8 @@ impl Revision {
 
 /// The path of a file in the learner's folder of an exercise.
 #[must_use]
-pub fn beside(exercise: &Exercise, file: &str) -> String {
-    format!("{}/{}/{file}", embedded_assets::DESK, exercise.id)
+pub fn workspace_path(exercise: &Exercise, file: &str) -> String {
+    format!("{}/{}/{file}", embedded_assets::WORKSPACE_DIR, exercise.id)
 }
 
 /// Whether a text holds the current task, in either language. The learner may have added notes.
@@ -168,43 +169,46 @@ pub fn is_current_task(exercise: &Exercise, text: &str) -> bool {
     tasks.is_empty() || tasks.iter().any(|task| text.contains(&words(task)))
 }
 
-/// The fingerprint of what decides whether a file passes: the checks or questions, the start, the
-/// scenario that is asked about, and their manifests. Prose, comments and layout are no part of it.
+/// Hashes everything that affects grading: the checks or questions, the starter file, the scenario and their
+/// manifests. Ignores prose, comments and formatting.
 ///
-/// Invariant: learners' folders hold these values, so the way in which they are made never changes.
+/// Invariant: fingerprints are stored in learners' directories, so the algorithm must never change.
 #[must_use]
 pub fn fingerprint(exercise: &Exercise) -> String {
     let path = |file: &str| embedded_assets::path_of(&exercise.id, file);
     let mut text = String::new();
-    if let Some(root) = tree(&path("exercise.ron")) {
-        for (field, value) in JUDGED.iter().filter_map(|field| Some((field, root.get(field)?))) {
+    if let Some(root) = parse_asset(&path("exercise.ron")) {
+        for (field, value) in
+            GRADED_FIELDS.iter().filter_map(|field| Some((field, root.get(field)?)))
+        {
             text.push_str(field);
-            canonical(value, &path("exercise.ron"), &mut text);
+            write_canonical(value, &path("exercise.ron"), &mut text);
         }
     }
-    let asked_about = exercise.kind.answers().then(|| prediction_checks::path(exercise));
-    let asked_about = asked_about.or_else(|| exercise.has_stage().then(|| path(STAGE)));
-    for file in std::iter::once(path("start.ron")).chain(asked_about) {
-        if let Some(root) = tree(&file) {
-            canonical(&root, &file, &mut text);
+    let scenario = exercise.kind.answers().then(|| prediction_checks::scenario_path(exercise));
+    let scenario =
+        scenario.or_else(|| exercise.has_hidden_scenario().then(|| path(HIDDEN_SCENARIO_FILE)));
+    for file in std::iter::once(path("start.ron")).chain(scenario) {
+        if let Some(root) = parse_asset(&file) {
+            write_canonical(&root, &file, &mut text);
         }
     }
-    if exercise.has_stage() {
-        text.extend(exercise.authored(false).iter().map(|start| without_comments(start)));
+    if exercise.has_hidden_scenario() {
+        text.extend(exercise.reference_texts(false).iter().map(|start| without_comments(start)));
     }
     learner_progress::fingerprint(&text)
 }
 
-fn tree(path: &str) -> Option<Node> {
-    let mut reading = Reading::default();
-    let id = reading.add(path, embedded_assets::text(path)?);
-    reading.tree(id)
+fn parse_asset(path: &str) -> Option<Node> {
+    let mut loader = RonLoader::default();
+    let id = loader.add(path, embedded_assets::text(path)?);
+    loader.parse_tree(id)
 }
 
-/// Appends a value of `file` in one spelling.
-fn canonical(node: &Node, file: &str, out: &mut String) {
+/// Appends the canonical form of a value from `file`.
+fn write_canonical(node: &Node, file: &str, out: &mut String) {
     let name = |name: &Option<Name>| name.as_ref().map(|name| name.text.clone());
-    let own = match &node.value {
+    let label = match &node.value {
         Value::Null | Value::Seq(_) | Value::Map(_) => String::new(),
         Value::Bool(value) => value.to_string(),
         Value::Int(value) => value.to_string(),
@@ -218,84 +222,91 @@ fn canonical(node: &Node, file: &str, out: &mut String) {
         }
     };
     // Writing to a String cannot fail.
-    let _ = write!(out, "{own}(");
-    node.items().iter().for_each(|item| canonical(item, file, out));
+    let _ = write!(out, "{label}(");
+    node.items().iter().for_each(|item| write_canonical(item, file, out));
     let has_fields = matches!(node.value, Value::Fields(..));
     for entry in node.entries() {
-        if !(has_fields && UNJUDGED.contains(&entry.key.as_str())) {
+        if !(has_fields && UNGRADED_FIELDS.contains(&entry.key.as_str())) {
             let _ = write!(out, "{}:", entry.key);
-            canonical(&entry.value, file, out);
+            write_canonical(&entry.value, file, out);
         }
     }
     out.push(')');
 }
 
-/// A text, which may be YAML, without comment lines, empty lines and the editor's line endings.
+/// Removes YAML comment lines and blank lines, and normalizes line endings.
 pub(super) fn without_comments(text: &str) -> String {
     let lines = text.trim_start_matches('\u{feff}').lines().map(str::trim_end);
-    let said = lines.filter(|line| !line.is_empty() && !line.trim_start().starts_with('#'));
-    said.collect::<Vec<_>>().join("\n")
+    let content = lines.filter(|line| !line.is_empty() && !line.trim_start().starts_with('#'));
+    content.collect::<Vec<_>>().join("\n")
 }
 
-/// The part of the start that a line finds changed.
-fn changed_part(line: &Line) -> Option<&str> {
+/// The part of the starter file that a `keep.*` check reports as changed.
+fn changed_part(line: &CheckResult) -> Option<&str> {
     line.name.strip_prefix("keep.").filter(|part| *part != "few")
 }
 
-/// Whether a scenario has the parts of `start` that the exercise wants kept.
-fn keeps(exercise: &Exercise, start: &str, learner: &Scenario) -> bool {
-    ron_loader::one::<Scenario>("start.ron", start, "scenario").value.is_some_and(|start| {
-        let lines = grading::not_kept(exercise, &start, learner, Lang::En);
+/// Whether a scenario preserves the parts of `start` that the exercise requires.
+fn preserves_required_parts(exercise: &Exercise, start: &str, learner: &Scenario) -> bool {
+    ron_loader::from_str::<Scenario>("start.ron", start, "scenario").value.is_some_and(|start| {
+        let lines = grading::protected_part_violations(exercise, &start, learner, Lang::En);
         lines.iter().all(|line| changed_part(line).is_none())
     })
 }
 
-/// The words of an order, whatever their sequence.
-fn choices(words: &[String]) -> OrderedSet<String> {
+/// The choices of an ordering question, as a set.
+fn normalized_choices(words: &[String]) -> OrderedSet<String> {
     words.iter().map(|word| fold(word.trim())).collect()
 }
 
-/// The questions that a file answers, each with the words that it puts in order.
-fn form(answers: &Answers) -> OrderedMap<&str, OrderedSet<String>> {
-    let words = |answer: &Answer| match answer {
-        Answer::List(words) => choices(words),
-        Answer::Hole | Answer::Number(_) | Answer::Text(_) => OrderedSet::new(),
+/// The answered questions, with the set of choices for each ordering question.
+fn answer_structure(answers: &LearnerAnswers) -> OrderedMap<&str, OrderedSet<String>> {
+    let words = |answer: &LearnerAnswer| match answer {
+        LearnerAnswer::List(words) => normalized_choices(words),
+        LearnerAnswer::Hole | LearnerAnswer::Number(_) | LearnerAnswer::Text(_) => {
+            OrderedSet::new()
+        }
     };
     answers.iter().map(|(name, answer)| (name.as_str(), words(answer))).collect()
 }
 
-/// Whether the file has the form of the current exercise, be its content right or wrong.
-fn fits_current(exercise: &Exercise, work: &Work) -> bool {
+/// Whether the file has the structure of the current exercise, regardless of correctness.
+fn matches_current_revision(exercise: &Exercise, work: &Submission) -> bool {
     let answers = match work {
-        Work::Answers(answers) => exercise.understood(answers),
-        Work::Scenario(both) if grading::is_stage(exercise, &both.1) => return true,
-        Work::Scenario(both) => {
+        Submission::Answers(answers) => exercise.translate_answers(answers),
+        Submission::Scenario(scenario) if grading::is_hidden_scenario(exercise, &scenario.1) => {
+            return true;
+        }
+        Submission::Scenario(scenario) => {
             let start = embedded_assets::text(&embedded_assets::path_of(&exercise.id, "start.ron"));
-            return start.is_none_or(|start| keeps(exercise, start, &both.1));
+            return start
+                .is_none_or(|start| preserves_required_parts(exercise, start, &scenario.1));
         }
     };
     answers.len() == exercise.questions.len()
-        && exercise.questions.iter().all(|asked| match (answers.get(&asked.name), &asked.is) {
-            (Some(Answer::List(words)), Truth::Order(order)) => {
-                choices(words) == choices(&order.is)
+        && exercise.questions.iter().all(|question| {
+            match (answers.get(&question.name), &question.is) {
+                (Some(LearnerAnswer::List(words)), ExpectedAnswer::Order(order)) => {
+                    normalized_choices(words) == normalized_choices(&order.is)
+                }
+                (answer, _) => answer.is_some(),
             }
-            (answer, _) => answer.is_some(),
         })
 }
 
-/// Whether the file has the form of an earlier revision that the exercise has a sample of.
-fn fits_earlier(exercise: &Exercise, work: &Work) -> bool {
+/// Whether the file has the structure of one of the exercise's `earlier*.ron` samples.
+fn matches_earlier_revision(exercise: &Exercise, work: &Submission) -> bool {
     let numbered = (2..).map(|number| format!("earlier-{number}.ron"));
     let files = std::iter::once("earlier.ron".to_owned()).chain(numbered);
     let text = |file: &str| embedded_assets::text(&embedded_assets::path_of(&exercise.id, file));
     let mut samples = files.map_while(|file| Some((text(&file)?, file)));
     samples.any(|(text, file)| match work {
-        Work::Scenario(both) => {
-            !grading::is_stage(exercise, &both.1) && keeps(exercise, text, &both.1)
+        Submission::Scenario(scenario) => {
+            !grading::is_hidden_scenario(exercise, &scenario.1) && preserves_required_parts(exercise, text, &scenario.1)
         }
-        Work::Answers(answers) => matches!(
-            grading::shelved(exercise, &file).value,
-            Some(Work::Answers(earlier)) if form(&earlier) == form(answers)
+        Submission::Answers(answers) => matches!(
+            grading::load_embedded(exercise, &file).value,
+            Some(Submission::Answers(earlier)) if answer_structure(&earlier) == answer_structure(answers)
         ),
     })
 }

@@ -13,33 +13,37 @@ use crate::scenario::syntax_tree::spanned::Spanned;
 use crate::texts::Lang;
 
 pub use super::built_in_rules::BuiltIn;
-pub use super::grading_cases::{Case, Edit};
+pub use super::grading_cases::{GradingCase, TextEdit};
 pub use super::incident_journal::Incident;
-use super::learner_program::Part as Role;
-pub use super::object_rules::{Rule, RuleLine};
+use super::learner_program::ProgramRole as Role;
+pub use super::object_rules::{ObjectRule, RuleLine};
 use super::solution_variants::Variant;
 use super::{embedded_assets, exercise_translation, markdown_to_blocks, ron_loader};
 
-/// What the learner does.
+#[doc(hidden)]
+pub use crate::aliases::exercise_schema::*;
+
+/// The kind of task in an exercise.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize)]
-pub enum Kind {
+#[serde(rename = "Kind")]
+pub enum ExerciseKind {
     /// Predicts what a run will show.
     T,
-    /// Finds something out.
+    /// Investigates a run to answer questions.
     B,
     /// Repairs a scenario.
     O,
-    /// Makes something happen.
+    /// Edits a scenario to produce a given outcome.
     Y,
-    /// Writes a program that takes part in the run; what it did is the scenario to be judged.
+    /// Writes a program that takes part in the run. Its actions become the graded scenario.
     K,
 }
 
-impl Kind {
-    /// Whether the learner edits an answer and no scenario.
+impl ExerciseKind {
+    /// Whether the learner edits an answer file rather than a scenario.
     #[must_use]
     pub fn answers(self) -> bool {
-        matches!(self, Kind::T | Kind::B)
+        matches!(self, ExerciseKind::T | ExerciseKind::B)
     }
 
     /// The name of the file that the learner edits.
@@ -49,29 +53,30 @@ impl Kind {
     }
 }
 
-/// A part of a scenario that must stay as it was.
+/// A part of a scenario that the learner must not change.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize)]
 #[serde(rename_all = "snake_case")]
-pub enum Part {
-    /// What happens.
+#[serde(rename = "Part")]
+pub enum ScenarioPart {
+    /// The steps.
     Steps,
     /// The manifests.
     Apply,
     /// The clients.
     Traffic,
-    /// The machines.
+    /// The nodes.
     Nodes,
     /// The programs.
     Images,
     /// The network.
     Links,
-    /// What admission webhooks answer.
+    /// The responses of admission webhooks.
     Webhooks,
     /// The flags.
     Settings,
-    /// How many control planes.
+    /// The number of control planes.
     ControlPlanes,
-    /// How many etcd members.
+    /// The number of etcd members.
     Etcd,
     /// The end of the run.
     Until,
@@ -79,23 +84,23 @@ pub enum Part {
     Seed,
 }
 
-impl Part {
-    /// The word that a file uses.
+impl ScenarioPart {
+    /// The keyword used in exercise files.
     #[must_use]
     pub fn word(self) -> &'static str {
         match self {
-            Part::Steps => "steps",
-            Part::Apply => "apply",
-            Part::Traffic => "traffic",
-            Part::Nodes => "nodes",
-            Part::Images => "images",
-            Part::Links => "links",
-            Part::Webhooks => "webhooks",
-            Part::Settings => "settings",
-            Part::ControlPlanes => "control_planes",
-            Part::Etcd => "etcd",
-            Part::Until => "until",
-            Part::Seed => "seed",
+            ScenarioPart::Steps => "steps",
+            ScenarioPart::Apply => "apply",
+            ScenarioPart::Traffic => "traffic",
+            ScenarioPart::Nodes => "nodes",
+            ScenarioPart::Images => "images",
+            ScenarioPart::Links => "links",
+            ScenarioPart::Webhooks => "webhooks",
+            ScenarioPart::Settings => "settings",
+            ScenarioPart::ControlPlanes => "control_planes",
+            ScenarioPart::Etcd => "etcd",
+            ScenarioPart::Until => "until",
+            ScenarioPart::Seed => "seed",
         }
     }
 }
@@ -103,23 +108,23 @@ impl Part {
 /// An exercise.
 #[derive(Clone, Debug, PartialEq, Deserialize)]
 pub struct Exercise {
-    /// Its id, which is the name of its folder.
+    /// The exercise ID, which is also its directory name.
     pub id: String,
-    /// The id of its chapter.
+    /// The chapter ID.
     pub chapter: String,
-    /// Its title.
+    /// The title.
     pub title: String,
-    /// What the learner does.
-    pub kind: Kind,
-    /// How long it takes \[minutes\]. Default: 10.
-    #[serde(default = "ten")]
+    /// The kind of task.
+    pub kind: ExerciseKind,
+    /// The estimated duration in minutes. Default: 10.
+    #[serde(default = "default_minutes")]
     pub minutes: u32,
-    /// The four rungs of the hint.
+    /// The four hint levels.
     pub hints: Vec<String>,
-    /// Parts of the scenario that must stay.
+    /// The parts of the scenario that must not change.
     #[serde(default)]
-    pub keep: Vec<Part>,
-    /// So many of the start's steps may be left at most, and no others be there.
+    pub keep: Vec<ScenarioPart>,
+    /// The maximum number of starter steps that may remain. No steps may be added.
     #[serde(default)]
     pub shrink_to: Option<usize>,
     /// The manifests that the learner edits, in place of a scenario.
@@ -128,22 +133,22 @@ pub struct Exercise {
     /// Files that the learner gets to read.
     #[serde(default)]
     pub given: Vec<String>,
-    /// It is an incident: the learner repairs a running cluster with kubectl.
+    /// Set for an incident, in which the learner repairs a running cluster with kubectl.
     #[serde(default)]
     pub incident: Option<Incident>,
-    /// What must be true of the learner's objects.
+    /// The rules that the learner's objects must satisfy.
     #[serde(default)]
     pub rules: Vec<RuleLine>,
     /// Built-in rules that do not apply.
     #[serde(default)]
     pub waives: Vec<BuiltIn>,
-    /// Further runs.
+    /// Additional runs under different conditions.
     #[serde(default)]
-    pub cases: Vec<Case>,
-    /// What must hold.
+    pub cases: Vec<GradingCase>,
+    /// The checks that must pass.
     #[serde(default)]
     pub checks: Vec<CheckLine>,
-    /// The part that a program of the learner's plays.
+    /// The role of the learner's program.
     #[serde(default)]
     pub program: Option<Role>,
     /// The scenario that the questions are about.
@@ -151,51 +156,52 @@ pub struct Exercise {
     pub scenario: Option<String>,
     /// The questions.
     #[serde(default)]
-    pub questions: Vec<Question>,
-    /// Errors that many make.
+    pub questions: Vec<ExerciseQuestion>,
+    /// Common mistakes.
     #[serde(default)]
     pub misconceptions: Vec<Misconception>,
-    /// Changes of the solution with which it must fail.
+    /// Variants of the solution that must fail.
     #[serde(default)]
     pub almost: Vec<Variant>,
-    /// Changes of the solution with which it must still pass.
+    /// Variants of the solution that must still pass.
     #[serde(default)]
     pub also_right: Vec<Variant>,
-    /// What is told when it is solved.
+    /// The explanation shown once the exercise is solved.
     #[serde(default)]
     pub debrief: Debrief,
     /// The language of its texts.
     #[serde(skip)]
     pub lang: Lang,
-    /// Its words in the other language, and what it says for them.
+    /// Translations of answer words from the other language into this one.
     #[serde(skip)]
     pub other_words: OrderedMap<String, String>,
-    /// What its questions are called in English, by their names; a learner's file may use either.
+    /// English question names, by original name. An answer file may use either.
     #[serde(skip)]
     pub english_names: OrderedMap<String, String>,
-    /// What is put for Turkish texts of the file that the learner gets.
+    /// Replacements for Turkish text in the starter file.
     #[serde(skip)]
     pub start: OrderedMap<String, String>,
 }
 
-/// What a learner takes along.
+/// The explanation shown after an exercise is solved.
 #[derive(Clone, Debug, Default, PartialEq, Deserialize)]
 pub struct Debrief {
     /// Why it worked.
-    pub why: Both,
+    pub why: BilingualText,
     /// Where it happens in real clusters.
-    pub real: Both,
-    /// What is told before `why`, of some solutions only.
+    pub real: BilingualText,
+    /// Passages shown before `why`, for matching solutions only.
     #[serde(default)]
-    pub did: Vec<Passage>,
+    pub did: Vec<DebriefPassage>,
 }
 
 /// A part of the debrief about one way to solve the exercise.
 #[derive(Clone, Debug, PartialEq, Deserialize)]
 #[non_exhaustive]
-pub struct Passage {
-    /// How that way is recognized.
-    pub when: Rule,
+#[serde(rename = "Passage")]
+pub struct DebriefPassage {
+    /// The rule that identifies this kind of solution.
+    pub when: ObjectRule,
     /// In Turkish.
     pub tr: String,
     /// In English. Default: the Turkish.
@@ -205,7 +211,8 @@ pub struct Passage {
 
 /// A text in both languages.
 #[derive(Clone, Debug, Default, PartialEq, Deserialize)]
-pub struct Both {
+#[serde(rename = "Both")]
+pub struct BilingualText {
     /// In Turkish.
     pub tr: String,
     /// In English. Default: the Turkish.
@@ -213,8 +220,8 @@ pub struct Both {
     pub en: String,
 }
 
-impl Both {
-    /// In a language.
+impl BilingualText {
+    /// Returns the text in `lang`, falling back to Turkish.
     #[must_use]
     pub fn text(&self, lang: Lang) -> &str {
         match lang {
@@ -224,102 +231,108 @@ impl Both {
     }
 }
 
-fn ten() -> u32 {
+fn default_minutes() -> u32 {
     10
 }
 
-/// Something that must hold.
+/// A check that must pass.
 #[derive(Clone, Debug, PartialEq, Deserialize)]
 pub struct CheckLine {
-    /// Its name. Default: its number, from 1.
+    /// The check name. Default: its 1-based position.
     #[serde(default)]
     pub name: Option<String>,
-    /// The case in whose run it must hold. Default: the plain run.
+    /// The case that the check applies to. Default: the base run.
     #[serde(default)]
     pub case: Option<String>,
-    /// What.
+    /// The expectation to check.
     pub that: Expectation,
-    /// In an incident: its times count from the opening, not from the end of the settling time.
+    /// In an incident, measures times from the opening instead of from the end of the settling time.
     #[serde(default)]
     pub meanwhile: bool,
 }
 
 /// A question.
 #[derive(Clone, Debug, PartialEq, Deserialize)]
-pub struct Question {
-    /// Its name in the answer.
+#[serde(rename = "Question")]
+pub struct ExerciseQuestion {
+    /// The field name in the answer file.
     pub name: String,
-    /// What is asked.
+    /// The question text.
     pub ask: String,
     /// The unit of the answer. Default: none.
     #[serde(default)]
     pub unit: String,
-    /// Where the truth comes from.
-    pub is: Truth,
-    /// How far off an answer may be. Default: not at all.
+    /// The source of the correct answer.
+    pub is: ExpectedAnswer,
+    /// The allowed deviation. Default: exact match.
     #[serde(default)]
     pub tolerance: Tolerance,
 }
 
-/// Where the truth of a question comes from.
+/// The source of a question's correct answer.
 #[derive(Clone, Debug, PartialEq, Deserialize)]
-pub enum Truth {
-    /// Seconds until something first holds.
-    First(First),
+#[serde(rename = "Truth")]
+pub enum ExpectedAnswer {
+    /// The seconds until a predicate first holds.
+    First(FirstOccurrence),
     /// A measure of the run.
     Measure(String),
     /// A number of events.
-    Count(Counted),
-    /// How many of these clients' answers came from their own machine \[%\].
+    Count(EventCountQuery),
+    /// The percentage of responses to these clients that came from the client's own node.
     Near(String),
     /// A word.
-    Text(Worded),
-    /// An order.
-    Order(Ordered),
+    Text(ExpectedText),
+    /// An ordered list of words.
+    Order(ExpectedOrder),
 }
 
-/// The first moment at which something holds.
+/// The first time at which a predicate holds.
 #[derive(Clone, Debug, PartialEq, Deserialize)]
-pub struct First {
-    /// What.
+#[serde(rename = "First")]
+pub struct FirstOccurrence {
+    /// The predicate.
     pub that: Predicate,
-    /// From when. Default: the beginning.
+    /// The start of the window. Default: the start of the run.
     #[serde(default)]
     pub from: Spanned<Duration>,
-    /// The moment from which the seconds count. Default: `from`.
+    /// The time from which the seconds are measured. Default: `from`.
     #[serde(default)]
     pub since: Option<Duration>,
 }
 
-/// How many events there are.
+/// Counts the matching events in a time window.
 #[derive(Clone, Debug, PartialEq, Deserialize)]
-pub struct Counted {
-    /// Which.
+#[serde(rename = "Counted")]
+pub struct EventCountQuery {
+    /// The events to count.
     pub of: Events,
-    /// From when. Default: the beginning.
+    /// The start of the window. Default: the start of the run.
     #[serde(default)]
     pub from: Spanned<Duration>,
-    /// Until when. Default: the end.
+    /// The end of the window. Default: the end of the run.
     #[serde(default)]
     pub until: Option<Spanned<Duration>>,
 }
 
-/// A word, and what proves it.
+/// An expected word and the expectations that verify it.
 #[derive(Clone, Debug, PartialEq, Deserialize)]
-pub struct Worded {
+#[serde(rename = "Worded")]
+pub struct ExpectedText {
     /// The word.
     pub is: String,
-    /// What must hold in the run, or the exercise itself is wrong.
+    /// Expectations that must hold in the run; otherwise the exercise is invalid.
     #[serde(default)]
     pub proof: Vec<Expectation>,
 }
 
-/// Words in an order, and what proves it.
+/// An expected order of words and the expectations that verify it.
 #[derive(Clone, Debug, PartialEq, Deserialize)]
-pub struct Ordered {
+#[serde(rename = "Ordered")]
+pub struct ExpectedOrder {
     /// The right order.
     pub is: Vec<String>,
-    /// What must hold in the run, or the exercise itself is wrong.
+    /// Expectations that must hold in the run; otherwise the exercise is invalid.
     #[serde(default)]
     pub proof: Vec<Expectation>,
 }
@@ -327,55 +340,56 @@ pub struct Ordered {
 /// How far off an answer may be.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Deserialize)]
 pub enum Tolerance {
-    /// Not at all.
+    /// An exact match.
     #[default]
     Exact,
-    /// By a time.
+    /// Within a duration.
     Within(Duration),
-    /// By a share of the truth \[%\].
+    /// Within a percentage of the correct value.
     Percent(f64),
-    /// By a number.
+    /// Within an absolute difference.
     Number(f64),
 }
 
 impl Tolerance {
-    /// How far off an answer may be where this is the truth.
+    /// The allowed absolute deviation from the correct value `truth`.
     #[must_use]
     pub fn room(self, truth: f64) -> f64 {
         match self {
             Tolerance::Exact => 0.0,
             Tolerance::Within(span) => span.0.as_secs_f64(),
             Tolerance::Percent(share) => truth.abs() * share / 100.0,
-            Tolerance::Number(room) => room,
+            Tolerance::Number(margin) => margin,
         }
     }
 }
 
-/// An error that many make.
+/// A common mistake.
 #[derive(Clone, Debug, PartialEq, Deserialize)]
 pub struct Misconception {
-    /// Its name.
+    /// The name of the misconception.
     pub name: String,
-    /// A file that makes it.
+    /// A sample file that contains the mistake.
     pub sample: String,
-    /// What to tell the learner.
+    /// The feedback for the learner.
     pub note: String,
-    /// How it is known; every line must fit. Default: any failure.
+    /// The conditions that identify the mistake; all must match. Default: any failure.
     #[serde(default)]
-    pub when: Vec<When>,
+    pub when: Vec<MisconceptionCondition>,
 }
 
-/// One sign of a misconception.
+/// A condition that identifies a misconception.
 #[derive(Clone, Debug, Default, PartialEq, Deserialize)]
 #[serde(default)]
-pub struct When {
+#[serde(rename = "When")]
+pub struct MisconceptionCondition {
     /// This check, question or `keep.…` failed.
     pub failed: Option<String>,
-    /// This is true of the learner's objects.
-    pub that: Option<Rule>,
-    /// The answer to this question lies in the range, or is the text.
+    /// A rule that the learner's objects satisfy.
+    pub that: Option<ObjectRule>,
+    /// The answer to this question is in the range or equals `text`.
     pub answer: Option<String>,
-    /// The value of this setting lies in the range \[s for times\].
+    /// The value of this setting is in the range (seconds for durations).
     pub setting: Option<String>,
     /// The text.
     pub text: Option<String>,
@@ -386,29 +400,29 @@ pub struct When {
 }
 
 impl Exercise {
-    /// The name of a check: its own, or its number.
+    /// The name of a check, or its 1-based position if unnamed.
     #[must_use]
     pub fn check_name(&self, number: usize) -> String {
-        let own = self.checks.get(number).and_then(|check| check.name.clone());
-        own.unwrap_or_else(|| (number + 1).to_string())
+        let name = self.checks.get(number).and_then(|check| check.name.clone());
+        name.unwrap_or_else(|| (number + 1).to_string())
     }
 
-    /// The file that the learner edits, from the folder where Prova was started.
+    /// The path of the file that the learner edits, relative to the working directory.
     #[must_use]
     pub fn desk_file(&self) -> String {
-        self.desk_files().into_iter().next().unwrap_or_default()
+        self.learner_paths().into_iter().next().unwrap_or_default()
     }
 
     /// The task as blocks of text.
     #[must_use]
-    pub fn blocks(&self) -> Vec<markdown_to_blocks::Block> {
+    pub fn blocks(&self) -> Vec<markdown_to_blocks::TextBlock> {
         // In Turkish `60.` is an ordinal; no task is a numbered list.
         let lines = self.text().lines().map(|line| {
-            let begun = line.trim_start_matches(['-', '*', ' ']);
-            let lead = &line[..line.len() - begun.len()];
-            match begun.split_once(". ") {
-                Some((number, rest)) if number.chars().all(|one| one.is_ascii_digit()) => {
-                    format!("{lead}{number}\\. {rest}\n")
+            let content = line.trim_start_matches(['-', '*', ' ']);
+            let prefix = &line[..line.len() - content.len()];
+            match content.split_once(". ") {
+                Some((number, rest)) if number.chars().all(|ch| ch.is_ascii_digit()) => {
+                    format!("{prefix}{number}\\. {rest}\n")
                 }
                 Some(_) | None => format!("{line}\n"),
             }
@@ -420,55 +434,58 @@ impl Exercise {
     #[must_use]
     pub fn text(&self) -> &'static str {
         let file = |name: &str| embedded_assets::text(&embedded_assets::path_of(&self.id, name));
-        let own = if self.lang == Lang::En { file("text.en.md") } else { None };
-        own.or_else(|| file("text.md")).unwrap_or_default()
+        let translation = if self.lang == Lang::En { file("text.en.md") } else { None };
+        translation.or_else(|| file("text.md")).unwrap_or_default()
     }
 
-    /// The file that the learner gets.
+    /// The contents of the starter file.
     #[must_use]
     pub fn start_text(&self) -> String {
         self.handouts().into_iter().next().map(|(_, text)| text).unwrap_or_default()
     }
 
-    /// A file of the shelf with its titles and notes in the exercise's own language.
+    /// Translates the titles and notes of an embedded file into the exercise's language.
     #[must_use]
     pub fn worded(&self, text: &str) -> String {
         // Longer texts first: one may be a part of another.
         let mut texts: Vec<_> = self.start.iter().collect();
         texts.sort_by_key(|(turkish, _)| std::cmp::Reverse(turkish.len()));
         let text = self.with_own_names(text);
-        texts.into_iter().fold(text, |text, (turkish, own)| text.replace(turkish, own))
+        texts
+            .into_iter()
+            .fold(text, |text, (turkish, translation)| text.replace(turkish, translation))
     }
 }
 
 /// Reads an `exercise.ron`.
 #[must_use]
 pub fn parse(name: &str, text: &str) -> Loaded<Exercise> {
-    ron_loader::one(name, text, "exercise")
+    ron_loader::from_str(name, text, "exercise")
 }
 
-/// An exercise that travels with the program; none when there is no such id.
+/// Loads an embedded exercise. Returns `None` for an unknown ID.
 #[must_use]
 pub fn exercise(id: &str) -> Option<Loaded<Exercise>> {
-    spoken(id, Lang::Tr)
+    localized_exercise(id, Lang::Tr)
 }
 
-/// The same with its texts in a language.
+/// Loads an embedded exercise with its texts in `lang`.
 #[must_use]
-pub fn spoken(id: &str, lang: Lang) -> Option<Loaded<Exercise>> {
+pub fn localized_exercise(id: &str, lang: Lang) -> Option<Loaded<Exercise>> {
     let path = embedded_assets::path_of(id, "exercise.ron");
     let mut loaded = parse(&path, embedded_assets::text(&path)?);
     // The id names the learner's folder, so a file must not choose it.
     if let Some(exercise) = &mut loaded.value {
         id.clone_into(&mut exercise.id);
     }
-    let english = exercise_translation::english(id).and_then(|loaded| loaded.value);
+    let english = exercise_translation::load_english(id).and_then(|loaded| loaded.value);
     if let Some((exercise, english)) = loaded.value.as_mut().zip(english) {
         exercise.english_names.clone_from(&english.names);
         match lang {
-            Lang::En => exercise.speak_english(english),
+            Lang::En => exercise.apply_translation(english),
             Lang::Tr => {
-                let words = english.words.into_iter().map(|(own, other)| (other, own));
+                let words =
+                    english.words.into_iter().map(|(translation, other)| (other, translation));
                 exercise.other_words = words.collect();
             }
         }

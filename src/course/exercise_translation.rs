@@ -6,90 +6,99 @@ use crate::kernel::OrderedMap;
 use crate::scenario::Loaded;
 use crate::texts::{Lang, fold};
 
-use super::exercise_schema::{Exercise, Truth};
-use super::learner_answers::{Answer, Answers};
+use super::exercise_schema::{Exercise, ExpectedAnswer};
+use super::learner_answers::{LearnerAnswer, LearnerAnswers};
 use super::{embedded_assets, ron_loader};
 
-/// What stands in an `en.ron`.
+#[doc(hidden)]
+pub use crate::aliases::exercise_translation::*;
+
+/// The schema of `en.ron`.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Deserialize)]
-pub struct English {
+#[serde(rename = "English")]
+pub struct EnglishTranslation {
     /// The title.
     pub title: String,
-    /// The four rungs of the hint.
+    /// The four hint levels.
     pub hints: Vec<String>,
-    /// What each question is called in the learner's file, by its name.
+    /// The field names in the answer file, by question name.
     #[serde(default)]
     pub names: OrderedMap<String, String>,
-    /// What each question asks, by its name.
+    /// The question texts, by question name.
     #[serde(default)]
     pub asks: OrderedMap<String, String>,
-    /// What each check demands, by its name.
+    /// The check descriptions, by check name.
     #[serde(default)]
     pub checks: OrderedMap<String, String>,
-    /// What is told about each misconception, by its name.
+    /// The feedback, by misconception name.
     #[serde(default)]
     pub notes: OrderedMap<String, String>,
-    /// Words of answers, units and cases, by the Turkish.
+    /// Translations of answers, units and case names, keyed by the Turkish text.
     #[serde(default)]
     pub words: OrderedMap<String, String>,
-    /// Comments and notes of the file that the learner gets, by the Turkish.
+    /// Translations of the starter file's comments and notes, keyed by the Turkish text.
     #[serde(default)]
     pub start: OrderedMap<String, String>,
 }
 
-/// Reads the English of an exercise; none when there is none.
+/// Loads the English translation of an exercise, if there is one.
 #[must_use]
-pub fn english(id: &str) -> Option<Loaded<English>> {
+pub fn load_english(id: &str) -> Option<Loaded<EnglishTranslation>> {
     let path = embedded_assets::path_of(id, "en.ron");
-    Some(ron_loader::one(&path, embedded_assets::text(&path)?, "english"))
+    Some(ron_loader::from_str(&path, embedded_assets::text(&path)?, "english"))
 }
 
-/// Where the field of this name begins in a file of answers; comments have none.
-fn field(file: &str, name: &str) -> Option<usize> {
-    let mut places = file.match_indices(name).map(|(place, _)| place);
-    places.find(|place| {
-        let line = file[..*place].rsplit('\n').next().unwrap_or_default();
-        let begins = !line.ends_with(|letter: char| letter.is_alphanumeric() || letter == '_');
-        begins && !line.contains("//") && file[place + name.len()..].trim_start().starts_with(':')
+/// The offset of a field in an answer file, ignoring comments.
+fn find_field(file: &str, name: &str) -> Option<usize> {
+    let mut offsets = file.match_indices(name).map(|(offset, _)| offset);
+    offsets.find(|offset| {
+        let line = file[..*offset].rsplit('\n').next().unwrap_or_default();
+        let begins = !line.ends_with(|ch: char| ch.is_alphanumeric() || ch == '_');
+        begins && !line.contains("//") && file[offset + name.len()..].trim_start().starts_with(':')
     })
 }
 
 impl Exercise {
-    /// Puts the English in the place of the Turkish, wherever there is any.
-    pub(super) fn speak_english(&mut self, english: English) {
-        let English { title, hints, asks, checks, notes, words, start, names: _ } = english;
+    /// Replaces each Turkish text that has an English translation.
+    pub(super) fn apply_translation(&mut self, english: EnglishTranslation) {
+        let EnglishTranslation { title, hints, asks, checks, notes, words, start, names: _ } =
+            english;
         self.lang = Lang::En;
         self.start = start;
         self.start.insert(std::mem::replace(&mut self.title, title.clone()), title);
         self.hints = hints;
-        let put = |place: &mut String, text: Option<&String>| {
+        let replace = |target: &mut String, text: Option<&String>| {
             if let Some(text) = text {
-                place.clone_from(text);
+                target.clone_from(text);
             }
         };
         let translate = |word: &mut String| {
-            if let Some(own) = words.get(word.as_str()) {
-                word.clone_from(own);
+            if let Some(translation) = words.get(word.as_str()) {
+                word.clone_from(translation);
             }
         };
-        let names: Vec<String> = (0..self.checks.len()).map(|own| self.check_name(own)).collect();
+        let names: Vec<String> =
+            (0..self.checks.len()).map(|index| self.check_name(index)).collect();
         for (check, name) in self.checks.iter_mut().zip(names) {
-            put(check.that.note_mut(), checks.get(&name));
+            replace(check.that.note_mut(), checks.get(&name));
             check.case.iter_mut().for_each(translate);
         }
-        self.rules.iter_mut().for_each(|rule| put(&mut rule.note, checks.get(&rule.name)));
+        self.rules.iter_mut().for_each(|rule| replace(&mut rule.note, checks.get(&rule.name)));
         self.cases.iter_mut().for_each(|case| translate(&mut case.name));
         for question in &mut self.questions {
-            put(&mut question.ask, asks.get(&question.name));
+            replace(&mut question.ask, asks.get(&question.name));
             translate(&mut question.unit);
             match &mut question.is {
-                Truth::Text(worded) => translate(&mut worded.is),
-                Truth::Order(ordered) => ordered.is.iter_mut().for_each(translate),
-                Truth::First(_) | Truth::Measure(_) | Truth::Count(_) | Truth::Near(_) => {}
+                ExpectedAnswer::Text(expected) => translate(&mut expected.is),
+                ExpectedAnswer::Order(ordered) => ordered.is.iter_mut().for_each(translate),
+                ExpectedAnswer::First(_)
+                | ExpectedAnswer::Measure(_)
+                | ExpectedAnswer::Count(_)
+                | ExpectedAnswer::Near(_) => {}
             }
         }
         for mistake in &mut self.misconceptions {
-            put(&mut mistake.note, notes.get(&mistake.name));
+            replace(&mut mistake.note, notes.get(&mistake.name));
             for text in mistake.when.iter_mut().filter_map(|when| when.text.as_mut()) {
                 // An order is written with commas.
                 let parts = text.split(", ");
@@ -101,35 +110,35 @@ impl Exercise {
         self.other_words = words;
     }
 
-    /// What a question is called in the exercise's own language.
+    /// The name of a question in the exercise's language.
     #[must_use]
     pub fn shown_name<'e>(&'e self, name: &'e str) -> &'e str {
         let english = self.english_names.get(name).filter(|_| self.lang == Lang::En);
         english.map_or(name, String::as_str)
     }
 
-    /// What a question is called in this file of answers, which may be of a sitting in the other
-    /// language.
+    /// The name of a question in this answer file, which may be in the other language.
     #[must_use]
     pub fn name_in<'e>(&'e self, name: &'e str, file: &str) -> &'e str {
-        let english = self.english_names.get(name).filter(|own| field(file, own).is_some());
+        let english =
+            self.english_names.get(name).filter(|alias| find_field(file, alias).is_some());
         english.map_or(name, String::as_str)
     }
 
-    /// A file of answers with its questions called as the exercise's own language does.
+    /// Translates the question names in an answer file into the exercise's language.
     #[must_use]
     pub fn with_own_names(&self, file: &str) -> String {
         let mut file = file.to_owned();
         for name in self.english_names.keys() {
-            if let Some(place) = field(&file, name) {
-                file.replace_range(place..place + name.len(), self.shown_name(name));
+            if let Some(offset) = find_field(&file, name) {
+                file.replace_range(offset..offset + name.len(), self.shown_name(name));
             }
         }
         file
     }
 
-    /// Answers by the names of their questions, in whichever language the file calls them.
-    pub(super) fn by_names(&self, mut answers: Answers) -> Answers {
+    /// Replaces English question names with the original ones.
+    pub(super) fn canonicalize_names(&self, mut answers: LearnerAnswers) -> LearnerAnswers {
         for (name, english) in &self.english_names {
             if let Some(answer) = answers.remove(english) {
                 answers.insert(name.clone(), answer);
@@ -138,72 +147,78 @@ impl Exercise {
         answers
     }
 
-    /// The answers in the exercise's own language: a word may be given in the other one, too.
-    pub(super) fn understood(&self, answers: &Answers) -> Answers {
-        let own = |word: &String| {
+    /// Translates answers given in the other language into the exercise's language.
+    pub(super) fn translate_answers(&self, answers: &LearnerAnswers) -> LearnerAnswers {
+        let translate = |word: &String| {
             let same = |(other, _): &(&String, &String)| fold(other) == fold(word.trim());
             let found = self.other_words.iter().find(same);
-            found.map_or_else(|| word.clone(), |(_, own)| own.clone())
+            found.map_or_else(|| word.clone(), |(_, translation)| translation.clone())
         };
-        let answer = |answer: &Answer| match answer {
-            Answer::Text(word) => Answer::Text(own(word)),
-            Answer::List(words) => Answer::List(words.iter().map(own).collect()),
-            Answer::Hole | Answer::Number(_) => answer.clone(),
+        let answer = |answer: &LearnerAnswer| match answer {
+            LearnerAnswer::Text(word) => LearnerAnswer::Text(translate(word)),
+            LearnerAnswer::List(words) => {
+                LearnerAnswer::List(words.iter().map(translate).collect())
+            }
+            LearnerAnswer::Hole | LearnerAnswer::Number(_) => answer.clone(),
         };
-        answers.iter().map(|(name, one)| (name.clone(), answer(one))).collect()
+        answers.iter().map(|(name, value)| (name.clone(), answer(value))).collect()
     }
 
-    /// What the English lacks, by the names of its fields.
-    pub(super) fn untold(&self, english: &English) -> Vec<String> {
-        let mut untold = Vec::new();
+    /// The paths of the fields that the translation is missing.
+    pub(super) fn missing_translations(&self, english: &EnglishTranslation) -> Vec<String> {
+        let mut missing = Vec::new();
         if english.title.trim().is_empty() {
-            untold.push("title".to_owned());
+            missing.push("title".to_owned());
         }
         if english.hints.len() != self.hints.len() {
-            untold.push("hints".to_owned());
+            missing.push("hints".to_owned());
         }
-        let mut demand = |field: &str, all: &OrderedMap<String, String>, name: &str| {
+        let mut require = |field: &str, all: &OrderedMap<String, String>, name: &str| {
             if !all.contains_key(name) {
-                untold.push(format!("{field}.{name}"));
+                missing.push(format!("{field}.{name}"));
             }
         };
-        self.questions.iter().for_each(|own| demand("asks", &english.asks, &own.name));
+        self.questions.iter().for_each(|question| require("asks", &english.asks, &question.name));
         for number in 0..self.checks.len() {
-            demand("checks", &english.checks, &self.check_name(number));
+            require("checks", &english.checks, &self.check_name(number));
         }
-        self.rules.iter().for_each(|own| demand("checks", &english.checks, &own.name));
-        self.misconceptions.iter().for_each(|own| demand("notes", &english.notes, &own.name));
-        untold
+        self.rules.iter().for_each(|rule| require("checks", &english.checks, &rule.name));
+        self.misconceptions
+            .iter()
+            .for_each(|mistake| require("notes", &english.notes, &mistake.name));
+        missing
     }
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::course::exercise_schema::{exercise, spoken};
+    use crate::course::exercise_schema::{exercise, localized_exercise};
 
     #[test]
-    fn an_exercise_speaks_english_and_understands_both() {
+    fn translated_exercise_accepts_answers_in_both_languages() {
         let order = |lang: Lang| {
-            let exercise = spoken("03-a-sirala", lang).and_then(|loaded| loaded.value);
+            let exercise = localized_exercise("03-a-sirala", lang).and_then(|loaded| loaded.value);
             exercise.expect("an exercise")
         };
         let (turkish, english) = (order(Lang::Tr), order(Lang::En));
         assert_ne!(turkish.title, english.title);
         assert_ne!(turkish.text(), english.text());
         let right = |exercise: &Exercise| match &exercise.questions[0].is {
-            Truth::Order(ordered) => ordered.is.clone(),
-            Truth::First(_)
-            | Truth::Measure(_)
-            | Truth::Count(_)
-            | Truth::Near(_)
-            | Truth::Text(_) => Vec::new(),
+            ExpectedAnswer::Order(ordered) => ordered.is.clone(),
+            ExpectedAnswer::First(_)
+            | ExpectedAnswer::Measure(_)
+            | ExpectedAnswer::Count(_)
+            | ExpectedAnswer::Near(_)
+            | ExpectedAnswer::Text(_) => Vec::new(),
         };
-        let given = |words: Vec<String>| Answers::from([("sira".to_owned(), Answer::List(words))]);
-        let (in_turkish, in_english) = (given(right(&turkish)), given(right(&english)));
+        let answers = |words: Vec<String>| {
+            LearnerAnswers::from([("sira".to_owned(), LearnerAnswer::List(words))])
+        };
+        let (in_turkish, in_english) = (answers(right(&turkish)), answers(right(&english)));
         assert_ne!(in_turkish, in_english);
-        assert_eq!(turkish.understood(&in_english), in_turkish);
-        assert_eq!(english.understood(&in_turkish), in_english);
+        assert_eq!(turkish.translate_answers(&in_english), in_turkish);
+        assert_eq!(english.translate_answers(&in_turkish), in_english);
         assert_eq!(exercise("03-a-sirala").and_then(|loaded| loaded.value), Some(turkish));
     }
 }

@@ -11,29 +11,27 @@ const TERM: &str = "{{#terim ";
 
 /// A row of the glossary.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Entry<'t> {
-    /// The English term.
+pub struct GlossaryEntry<'t> {
     pub english: &'t str,
-    /// The Turkish term.
     pub turkish: &'t str,
-    /// What it means, in short.
+    /// A short definition.
     pub meaning: &'t str,
 }
 
-impl<'t> Entry<'t> {
-    /// None for the heading of the table, and for what is no row.
+impl<'t> GlossaryEntry<'t> {
+    /// Returns `None` for the table header and for lines that are not rows.
     #[must_use]
-    pub fn of(line: &'t str) -> Option<Entry<'t>> {
+    pub fn parse(line: &'t str) -> Option<GlossaryEntry<'t>> {
         let mut cells = line.strip_prefix("| ")?.split('|').map(str::trim);
         let (english, turkish, meaning) = (cells.next()?, cells.next()?, cells.next()?);
         let is_row = !matches!(english, "İngilizce" | "English") && !english.starts_with('-');
-        is_row.then_some(Entry { english, turkish, meaning })
+        is_row.then_some(GlossaryEntry { english, turkish, meaning })
     }
 
-    /// Its anchor in the glossary.
+    /// The anchor of this entry in the glossary page.
     #[must_use]
     pub fn id(&self) -> String {
-        format!("t-{}", fold(self.english).replace(|sign: char| !sign.is_ascii_alphanumeric(), "-"))
+        format!("t-{}", fold(self.english).replace(|ch: char| !ch.is_ascii_alphanumeric(), "-"))
     }
 
     /// The term without an infinitive's `to` and without its abbreviation.
@@ -46,54 +44,58 @@ impl<'t> Entry<'t> {
 /// The rows of a glossary, each with its folded term in one language.
 #[derive(Clone, Debug)]
 pub struct Glossary<'t> {
-    rows: Vec<(String, Entry<'t>)>,
+    rows: Vec<(String, GlossaryEntry<'t>)>,
     lang: Lang,
 }
 
 impl<'t> Glossary<'t> {
     /// The glossary in a page of Markdown, for chapters that are written in `lang`.
     #[must_use]
-    pub fn of(page: &'t str, lang: Lang) -> Self {
-        let rows = page.lines().filter_map(Entry::of).map(|entry| (fold(entry.term(lang)), entry));
+    pub fn parse(page: &'t str, lang: Lang) -> Self {
+        let rows = page
+            .lines()
+            .filter_map(GlossaryEntry::parse)
+            .map(|entry| (fold(entry.term(lang)), entry));
         Glossary { rows: rows.collect(), lang }
     }
 
     /// The row of a term in any of its forms: `sahibi` means `sahip`, and `kesinleşir` `kesinleştirmek`.
     #[must_use]
-    pub fn find(&self, word: &str) -> Option<Entry<'t>> {
-        let asked = fold(word);
-        let alike =
-            self.rows.iter().filter(|(term, _)| term.chars().next() == asked.chars().next());
-        let fitting = alike.filter_map(|(term, entry)| {
+    pub fn find(&self, word: &str) -> Option<GlossaryEntry<'t>> {
+        let query = fold(word);
+        let candidates =
+            self.rows.iter().filter(|(term, _)| term.chars().next() == query.chars().next());
+        let matches = candidates.filter_map(|(term, entry)| {
             let shared =
-                asked.chars().zip(term.chars()).take_while(|(one, two)| one == two).count();
+                query.chars().zip(term.chars()).take_while(|(left, right)| left == right).count();
             let length = term.chars().count();
             let is_verb = term.ends_with("mek") || term.ends_with("mak");
             // A suffix may change the last letter, and replaces the ending of a verb.
-            let least = if is_verb { length.saturating_sub(6).max(4) } else { length.max(4) - 1 };
-            let fits = shared >= least.min(length)
-                && asked.split_whitespace().count() == term.split_whitespace().count();
+            let min = if is_verb { length.saturating_sub(6).max(4) } else { length.max(4) - 1 };
+            let fits = shared >= min.min(length)
+                && query.split_whitespace().count() == term.split_whitespace().count();
             fits.then_some((shared, Reverse(length), *entry))
         });
-        fitting.max_by_key(|(shared, length, _)| (*shared, *length)).map(|(.., entry)| entry)
+        matches.max_by_key(|(shared, length, _)| (*shared, *length)).map(|(.., entry)| entry)
     }
 
-    /// A Turkish chapter with the English term behind the first use of each term, after its suffix,
-    /// between `before` and `after`. A chapter in English stays as it is.
+    /// Inserts the English term, wrapped in `before` and `after`, after the first use of each Turkish term
+    /// and its suffix. English chapters are unchanged.
     #[must_use]
     pub fn with_english_terms(&self, text: &str, (before, after): (&str, &str)) -> String {
-        let (mut out, mut copied, mut seen) = (String::new(), 0, OrderedSet::new());
-        for start in uses(text).filter(|_| self.lang == Lang::Tr) {
-            let Some((word, behind)) = text[start..].split_once("}}") else { break };
-            let Some(entry) = self.find(word.trim()).filter(|it| seen.insert(it.english)) else {
+        let (mut out, mut copied, mut annotated) = (String::new(), 0, OrderedSet::new());
+        for start in term_offsets(text).filter(|_| self.lang == Lang::Tr) {
+            let Some((word, tail)) = text[start..].split_once("}}") else { break };
+            let Some(entry) =
+                self.find(word.trim()).filter(|entry| annotated.insert(entry.english))
+            else {
                 continue;
             };
             let english = entry.term(Lang::En);
-            let rest =
-                behind.trim_start_matches(|it: char| it.is_alphabetic() || "'’".contains(it));
-            let typed = rest.trim_start_matches(['*', ' ', '\n']).strip_prefix('(');
-            let typed = typed.and_then(|it| it.split_once(')')).map_or("", |it| it.0);
-            if fold(english) != fold(entry.turkish) && !fold(typed).contains(&fold(english)) {
+            let rest = tail.trim_start_matches(|ch: char| ch.is_alphabetic() || "'’".contains(ch));
+            let gloss = rest.trim_start_matches(['*', ' ', '\n']).strip_prefix('(');
+            let gloss = gloss.and_then(|text| text.split_once(')')).map_or("", |parts| parts.0);
+            if fold(english) != fold(entry.turkish) && !fold(gloss).contains(&fold(english)) {
                 let end = text.len() - rest.len();
                 out.extend([&text[copied..end], before, english, after]);
                 copied = end;
@@ -103,8 +105,8 @@ impl<'t> Glossary<'t> {
     }
 }
 
-/// Where the word of each `terim` begins, outside fenced code.
-fn uses(text: &str) -> impl Iterator<Item = usize> {
+/// The offset of the argument of each `terim` directive outside fenced code.
+fn term_offsets(text: &str) -> impl Iterator<Item = usize> {
     let (mut end, mut is_fenced) = (0, false);
     text.split_inclusive('\n').flat_map(move |line| {
         let start = end;
@@ -115,8 +117,8 @@ fn uses(text: &str) -> impl Iterator<Item = usize> {
     })
 }
 
-/// A chapter that is written in `lang`, as the terminal shows its terms.
-pub(super) fn for_terminal(text: &str, lang: Lang) -> String {
+/// Adds English terms in parentheses to a chapter written in `lang`.
+pub(super) fn annotate_for_terminal(text: &str, lang: Lang) -> String {
     let page = embedded_assets::text("book/src/sozluk.md").unwrap_or_default();
-    Glossary::of(page, lang).with_english_terms(text, (" (", ")"))
+    Glossary::parse(page, lang).with_english_terms(text, (" (", ")"))
 }

@@ -19,72 +19,75 @@ use crate::texts::Key as _;
 use crate::texts::Lang;
 use crate::texts::course::Course;
 
-use super::exercise_schema::{Exercise, Part};
-use super::grading_runs::examine;
-use super::learner_answers::{self, Answers};
+use super::exercise_schema::{Exercise, ScenarioPart};
+use super::grading_runs::run_checks_and_rules;
+use super::learner_answers::{self, LearnerAnswers};
 use super::prediction_checks;
-use super::ron_loader::Reading;
+use super::ron_loader::RonLoader;
 use super::{embedded_assets, exercise_files};
 
-/// The learner's file, read.
+#[doc(hidden)]
+pub use crate::aliases::grading::*;
+
+/// The learner's parsed file.
 #[derive(Clone, Debug)]
-pub enum Work {
-    /// A scenario: its plan, and the words as they stand.
+pub enum Submission {
+    /// A scenario, as its plan and its parsed source.
     Scenario(Box<(Plan, Scenario)>),
     /// Answers.
-    Answers(Answers),
+    Answers(LearnerAnswers),
 }
 
-/// One line of a verdict.
+/// The result of one check or question.
 #[derive(Clone, Debug, PartialEq)]
-pub struct Line {
+pub struct CheckResult {
     /// The name of the check or question, or `keep.…`.
     pub name: String,
-    /// What was demanded or asked.
+    /// The requirement or question text.
     pub demand: String,
-    /// Whether it held.
+    /// Whether the check passed.
     pub held: bool,
-    /// The moment that matters: of the violation, or at which it was met.
+    /// The time at which the expectation was violated or met.
     pub at: Option<SimTime>,
-    /// What was seen instead; for a question, the outcome beside the prediction.
+    /// The observed value. For a question, the outcome and the prediction.
     pub seen: String,
-    /// The object that it is about.
+    /// The object involved.
     pub object: Option<String>,
-    /// The nearest cause and its moment.
+    /// The time and description of the nearest cause.
     pub cause: Option<(SimTime, String)>,
     /// The fact in the run that is the nearest cause.
     pub fact: Option<FactId>,
-    /// The case in whose run it was judged; none is the plain run.
+    /// The case that was graded, or `None` for the base run.
     pub case: Option<String>,
     /// For a question: prediction and outcome.
     pub sides: Option<(String, String)>,
 }
 
-/// What became of the learner's file.
+/// The result of grading the learner's file.
 #[derive(Clone, Debug, Default, PartialEq)]
-pub struct Verdict {
+pub struct GradeReport {
     /// Questions without an answer; while there are any, nothing is run.
     pub open: Vec<String>,
-    /// Every check or question, and every part that is not as it was.
-    pub lines: Vec<Line>,
-    /// The note of the misconception that the failure shows.
+    /// The result of each check and question, and of each protected part that changed.
+    pub lines: Vec<CheckResult>,
+    /// The name and feedback of the misconception that matches the failure.
     pub note: Option<(String, String)>,
-    /// The passages of the debrief that are true of this solution.
+    /// The debrief passages that apply to this solution.
     pub did: Vec<String>,
 }
 
-impl Verdict {
-    /// Whether all is well.
+impl GradeReport {
+    /// Whether every question is answered and every check passed.
     #[must_use]
     pub fn passed(&self) -> bool {
         self.open.is_empty() && self.lines.iter().all(|line| line.held) && !self.lines.is_empty()
     }
 
-    /// Takes out what would name the cause to a learner whose files hold `text`: before the first
-    /// attempt, and in an incident, whose subject is to find it.
+    /// Removes details that reveal the cause, if `text` is still the starter file or the exercise is an
+    /// incident, where finding the cause is the task.
     #[doc(hidden)]
-    pub fn conceal(&mut self, exercise: &Exercise, text: &str) {
-        let is_untried = !exercise.kind.answers() && exercise.is_start(text);
+    pub fn hide_causes(&mut self, exercise: &Exercise, text: &str) {
+        let is_untried = !exercise.kind.answers() && exercise.is_starter_text(text);
         if is_untried {
             self.note = None;
         }
@@ -96,7 +99,7 @@ impl Verdict {
         }
     }
 
-    /// Why the solution worked: what is true of this one, then what is true of all.
+    /// Explains why the solution worked: the solution-specific passages, then the general one.
     #[must_use]
     pub fn why(&self, exercise: &Exercise, lang: Lang) -> String {
         let passages = self.did.iter().map(String::as_str).chain([exercise.debrief.why.text(lang)]);
@@ -106,85 +109,100 @@ impl Verdict {
 
 /// Reads the learner's file.
 #[must_use]
-pub fn work(exercise: &Exercise, name: &str, sources: &dyn Sources) -> Loaded<Work> {
+pub fn load_submission(
+    exercise: &Exercise,
+    name: &str,
+    sources: &dyn Sources,
+) -> Loaded<Submission> {
     if exercise.kind.answers() {
         let Loaded { value, files, diagnostics } = learner_answers::load(name, sources);
-        let value = value.map(|answers| Work::Answers(exercise.by_names(answers)));
+        let value = value.map(|answers| Submission::Answers(exercise.canonicalize_names(answers)));
         return Loaded { value, files, diagnostics };
     }
-    if exercise.has_stage() && name == exercise.desk_file() {
+    if exercise.has_hidden_scenario() && name == exercise.desk_file() {
         return exercise_files::load(exercise, sources);
     }
     if exercise.files.is_empty() {
-        return scenario(name, sources);
+        return load_scenario(name, sources);
     }
-    exercise_files::old_answer(exercise, name, sources)
+    exercise_files::load_legacy_answer(exercise, name, sources)
 }
 
-/// Reads a scenario as it stands.
-pub(super) fn scenario(name: &str, sources: &dyn Sources) -> Loaded<Work> {
+pub(super) fn load_scenario(name: &str, sources: &dyn Sources) -> Loaded<Submission> {
     let Loaded { value, files, diagnostics } = load(&[name], &Overrides::default(), sources);
-    let mut reading = Reading::default();
-    let words = reading.fetch(name, sources).and_then(|id| reading.value(id, "scenario"));
-    let both = value.zip(words).map(|both| Work::Scenario(Box::new(both)));
-    Loaded { value: both, files, diagnostics }
+    let mut reading = RonLoader::default();
+    let source =
+        reading.read_file(name, sources).and_then(|id| reading.deserialize(id, "scenario"));
+    let parsed = value.zip(source).map(|parsed| Submission::Scenario(Box::new(parsed)));
+    Loaded { value: parsed, files, diagnostics }
 }
 
-/// A file of an exercise as it travels with the program, read. `start` and `solution` name all the
-/// files of these; a manifest or a script stands for the learner's first file.
+/// Loads an embedded exercise file. `start` and `solution` select the whole file set; a manifest or script
+/// replaces the learner's first file.
 #[must_use]
-pub fn shelved(exercise: &Exercise, file: &str) -> Loaded<Work> {
+pub fn load_embedded(exercise: &Exercise, file: &str) -> Loaded<Submission> {
     let is_whole = matches!(file, "start" | "solution");
-    if !exercise.has_stage() || file.ends_with(".ron") {
+    if !exercise.has_hidden_scenario() || file.ends_with(".ron") {
         let file = if is_whole { format!("{file}.ron") } else { file.to_owned() };
         let path = embedded_assets::path_of(&exercise.id, &file);
-        return work(exercise, &path, &embedded_assets::Shelf);
+        return load_submission(exercise, &path, &embedded_assets::EmbeddedSources);
     }
-    let mut texts = exercise.authored(file != "start");
+    let mut texts = exercise.reference_texts(file != "start");
     if let Some(first) = texts.first_mut().filter(|_| !is_whole) {
         let Some(text) = exercise.asset(file) else {
-            return scenario(file, &embedded_assets::Shelf);
+            return load_scenario(file, &embedded_assets::EmbeddedSources);
         };
         text.clone_into(first);
     }
-    exercise_files::load(exercise, &exercise.desk_with(texts))
+    exercise_files::load(exercise, &exercise.workspace_with(texts))
 }
 
-/// Judges one seed; none means the scenario's own.
+/// Grades a submission on one seed. `None` uses the scenario's seed.
 ///
-/// Errors: why no run could be made, a mistake of the exercise.
-pub fn judge(
+/// Errors: the run could not start, which is a bug in the exercise.
+pub fn grade_submission(
     exercise: &Exercise,
-    work: &Work,
+    work: &Submission,
     seed: Option<u64>,
     lang: Lang,
-) -> Result<Verdict, String> {
-    let understood = match work {
-        Work::Answers(answers) => Some(Work::Answers(exercise.understood(answers))),
-        Work::Scenario(_) => None,
+) -> Result<GradeReport, String> {
+    let translated = match work {
+        Submission::Answers(answers) => {
+            Some(Submission::Answers(exercise.translate_answers(answers)))
+        }
+        Submission::Scenario(_) => None,
     };
-    let work = understood.as_ref().unwrap_or(work);
+    let work = translated.as_ref().unwrap_or(work);
     let mut evidence = None;
     let mut verdict = match work {
-        Work::Answers(answers) => prediction_checks::judge(exercise, answers, lang)?,
-        Work::Scenario(both) => {
-            let mut lines = kept(exercise, &both.1, lang);
-            let (checked, gathered) = examine(exercise, &both.0, seed, lang)?;
+        Submission::Answers(answers) => prediction_checks::grade_answers(exercise, answers, lang)?,
+        Submission::Scenario(parsed) => {
+            let mut lines = check_protected_parts(exercise, &parsed.1, lang);
+            let (checked, gathered) = run_checks_and_rules(exercise, &parsed.0, seed, lang)?;
             lines.extend(checked);
             evidence = gathered;
-            Verdict { lines, ..Verdict::default() }
+            GradeReport { lines, ..GradeReport::default() }
         }
     };
     if !verdict.passed() && verdict.open.is_empty() {
-        let told = super::common_mistakes::told(exercise, work, (&verdict, evidence.as_ref()));
-        verdict.note = told.map(|one| (one.name.clone(), one.note.clone()));
+        let mistake = super::common_mistakes::find_misconception(
+            exercise,
+            work,
+            (&verdict, evidence.as_ref()),
+        );
+        verdict.note = mistake.map(|mistake| (mistake.name.clone(), mistake.note.clone()));
     }
     if let Some(evidence) = evidence.filter(|_| verdict.passed()) {
-        let did =
-            exercise.debrief.did.iter().filter(|it| it.when.objection(&evidence, lang).is_none());
+        let passages = exercise
+            .debrief
+            .did
+            .iter()
+            .filter(|passage| passage.when.violation(&evidence, lang).is_none());
         let is_english = |text: &str| lang == Lang::En && !text.is_empty();
-        verdict.did =
-            did.map(|it| if is_english(&it.en) { &it.en } else { &it.tr }).cloned().collect();
+        verdict.did = passages
+            .map(|passage| if is_english(&passage.en) { &passage.en } else { &passage.tr })
+            .cloned()
+            .collect();
     }
     Ok(verdict)
 }
@@ -192,142 +210,143 @@ pub fn judge(
 /// How many of the seeds pass, and the first that does not. Answers and journals have one
 /// seed only.
 ///
-/// Errors: as [`judge`].
-pub fn more_seeds(
+/// Errors: as [`grade_submission`].
+pub fn grade_extra_seeds(
     exercise: &Exercise,
-    work: &Work,
+    work: &Submission,
     seeds: RangeInclusive<u64>,
 ) -> Result<(u64, Option<u64>), String> {
-    if exercise.has_seeds() { on_seeds(exercise, work, seeds) } else { Ok((0, None)) }
+    if exercise.needs_more_seeds() { grade_seeds(exercise, work, seeds) } else { Ok((0, None)) }
 }
 
-/// The same for an author's solution, whose script holds on every seed.
-pub(super) fn on_seeds(
+/// Like `grade_extra_seeds`, for an author's solution, whose script must pass on every seed.
+pub(super) fn grade_seeds(
     exercise: &Exercise,
-    work: &Work,
+    work: &Submission,
     seeds: RangeInclusive<u64>,
 ) -> Result<(u64, Option<u64>), String> {
-    let Work::Scenario(both) = work else { return Ok((0, None)) };
-    let one = |seed: u64| {
-        let lines = checked(exercise, &both.0, Some(seed), Lang::En)?;
+    let Submission::Scenario(parsed) = work else { return Ok((0, None)) };
+    let grade_seed = |seed: u64| {
+        let lines = run_checks(exercise, &parsed.0, Some(seed), Lang::En)?;
         Ok((seed, lines.iter().all(|line| line.held)))
     };
     let results: Result<Vec<(u64, bool)>, String> =
-        each(seeds.collect(), one).into_iter().collect();
+        each(seeds.collect(), grade_seed).into_iter().collect();
     let results = results?;
     let passed = results.iter().filter(|(_, passed)| *passed).count() as u64;
     Ok((passed, results.iter().find(|(_, passed)| !passed).map(|(seed, _)| *seed)))
 }
 
-/// Parts that had to stay and did not.
-fn kept(exercise: &Exercise, learner: &Scenario, lang: Lang) -> Vec<Line> {
-    if is_stage(exercise, learner) {
+/// Returns a failure for each protected part that the learner changed.
+fn check_protected_parts(exercise: &Exercise, learner: &Scenario, lang: Lang) -> Vec<CheckResult> {
+    if is_hidden_scenario(exercise, learner) {
         return Vec::new();
     }
     let path = embedded_assets::path_of(&exercise.id, "start.ron");
-    let start = scenario(&path, &embedded_assets::Shelf).value;
-    let Some(Work::Scenario(start)) = start else { return Vec::new() };
-    not_kept(exercise, &start.1, learner, lang)
+    let start = load_scenario(&path, &embedded_assets::EmbeddedSources).value;
+    let Some(Submission::Scenario(start)) = start else { return Vec::new() };
+    protected_part_violations(exercise, &start.1, learner, lang)
 }
 
 /// Whether a scenario is the exercise's hidden one, which the learner cannot have changed.
-pub(super) fn is_stage(exercise: &Exercise, scenario: &Scenario) -> bool {
-    let text = exercise.asset(exercise_files::STAGE).filter(|_| exercise.has_stage());
+pub(super) fn is_hidden_scenario(exercise: &Exercise, scenario: &Scenario) -> bool {
+    let text = exercise
+        .asset(exercise_files::HIDDEN_SCENARIO_FILE)
+        .filter(|_| exercise.has_hidden_scenario());
     let stage =
-        text.and_then(|text| super::ron_loader::one::<Scenario>("", text, "scenario").value);
+        text.and_then(|text| super::ron_loader::from_str::<Scenario>("", text, "scenario").value);
     stage.as_ref() == Some(scenario)
 }
 
-/// The same against any start.
-pub(super) fn not_kept(
+/// Like `check_protected_parts`, but compares against the given starter scenario.
+pub(super) fn protected_part_violations(
     exercise: &Exercise,
     start: &Scenario,
     learner: &Scenario,
     lang: Lang,
-) -> Vec<Line> {
-    let changed = exercise.keep.iter().filter(|part| !same(**part, start, learner));
-    let line = |name: &str, demand: String, seen: Course| Line {
+) -> Vec<CheckResult> {
+    let changed = exercise.keep.iter().filter(|part| !is_part_equal(**part, start, learner));
+    let line = |name: &str, requirement: String, observed: Course| CheckResult {
         name: format!("keep.{name}"),
-        demand,
+        demand: requirement,
         held: false,
         at: None,
-        seen: seen.fill(lang, &[("count", learner.steps.len().to_string())]),
+        seen: observed.fill(lang, &[("count", learner.steps.len().to_string())]),
         object: None,
         cause: None,
         fact: None,
         case: None,
         sides: None,
     };
-    let of_part = |part: &Part| {
+    let violation = |part: &ScenarioPart| {
         line(part.word(), Course::Kept.fill(lang, &[("part", part.word())]), Course::Changed)
     };
-    let mut lines: Vec<Line> = changed.map(of_part).collect();
-    if let Some(most) = exercise.shrink_to {
-        let known = |step: &Step| {
+    let mut lines: Vec<CheckResult> = changed.map(violation).collect();
+    if let Some(max) = exercise.shrink_to {
+        let is_original = |step: &Step| {
             start.steps.iter().any(|old| old.at == step.at && old.action == step.action)
         };
-        if !learner.steps.iter().all(known) {
+        if !learner.steps.iter().all(is_original) {
             lines.push(line("steps", Course::OnlyFewer.text(lang).to_owned(), Course::Changed));
         }
-        if learner.steps.len() > most {
-            let demand = Course::FewSteps.fill(lang, &[("most", most.to_string())]);
-            lines.push(line("few", demand, Course::StepsLeft));
+        if learner.steps.len() > max {
+            let requirement = Course::FewSteps.fill(lang, &[("most", max.to_string())]);
+            lines.push(line("few", requirement, Course::StepsLeft));
         }
     }
     lines
 }
 
-pub(super) fn same(part: Part, a: &Scenario, b: &Scenario) -> bool {
+pub(super) fn is_part_equal(part: ScenarioPart, a: &Scenario, b: &Scenario) -> bool {
     match part {
-        Part::Steps => {
-            let bare = |one: &Scenario| -> Vec<_> {
-                let steps = one.steps.iter();
+        ScenarioPart::Steps => {
+            let timed_actions = |scenario: &Scenario| -> Vec<_> {
+                let steps = scenario.steps.iter();
                 steps.map(|step| (step.at.clone(), step.action.clone())).collect()
             };
-            bare(a) == bare(b)
+            timed_actions(a) == timed_actions(b)
         }
-        Part::Apply => a.apply == b.apply,
-        Part::Traffic => a.traffic == b.traffic,
-        Part::Nodes => a.cluster.nodes == b.cluster.nodes,
-        Part::Images => a.cluster.images == b.cluster.images && a.programs == b.programs,
-        Part::Links => a.cluster.links == b.cluster.links,
-        Part::Webhooks => a.cluster.webhooks == b.cluster.webhooks,
-        Part::Settings => a.cluster.settings == b.cluster.settings,
-        Part::ControlPlanes => a.cluster.control_planes == b.cluster.control_planes,
-        Part::Etcd => a.cluster.etcd == b.cluster.etcd,
-        Part::Until => a.until == b.until,
-        Part::Seed => a.seed == b.seed,
+        ScenarioPart::Apply => a.apply == b.apply,
+        ScenarioPart::Traffic => a.traffic == b.traffic,
+        ScenarioPart::Nodes => a.cluster.nodes == b.cluster.nodes,
+        ScenarioPart::Images => a.cluster.images == b.cluster.images && a.programs == b.programs,
+        ScenarioPart::Links => a.cluster.links == b.cluster.links,
+        ScenarioPart::Webhooks => a.cluster.webhooks == b.cluster.webhooks,
+        ScenarioPart::Settings => a.cluster.settings == b.cluster.settings,
+        ScenarioPart::ControlPlanes => a.cluster.control_planes == b.cluster.control_planes,
+        ScenarioPart::Etcd => a.cluster.etcd == b.cluster.etcd,
+        ScenarioPart::Until => a.until == b.until,
+        ScenarioPart::Seed => a.seed == b.seed,
     }
 }
 
-/// Every check in the order of the exercise.
-pub(super) fn checked(
+/// Runs the checks in declaration order.
+pub(super) fn run_checks(
     exercise: &Exercise,
     plan: &Plan,
     seed: Option<u64>,
     lang: Lang,
-) -> Result<Vec<Line>, String> {
-    Ok(examine(exercise, plan, seed, lang)?.0)
+) -> Result<Vec<CheckResult>, String> {
+    Ok(run_checks_and_rules(exercise, plan, seed, lang)?.0)
 }
 
-/// Begins a run.
-pub(super) fn begin(plan: Arc<Plan>, seed: Option<u64>) -> Result<Run, String> {
-    Run::new(plan, Options { seed, observe: true }).map_err(|why| why.to_string())
+pub(super) fn start_run(plan: Arc<Plan>, seed: Option<u64>) -> Result<Run, String> {
+    Run::new(plan, Options { seed, observe: true }).map_err(|error| error.to_string())
 }
 
-/// A judged expectation as a line.
-pub(super) fn line(
+pub(super) fn to_check_result(
     name: String,
-    that: &Expectation,
+    expectation: &Expectation,
     (outcome, run): (&Outcome, &Run),
     lang: Lang,
-) -> Line {
-    let note = that.note();
-    let demand = if note.is_empty() { expectations::sentence(that, lang) } else { note.to_owned() };
-    let object = expectations::object_of(that).map(ToString::to_string);
-    let empty = Line {
+) -> CheckResult {
+    let note = expectation.note();
+    let requirement =
+        if note.is_empty() { expectations::sentence(expectation, lang) } else { note.to_owned() };
+    let object = expectations::object_of(expectation).map(ToString::to_string);
+    let empty = CheckResult {
         name,
-        demand,
+        demand: requirement,
         held: true,
         at: None,
         seen: String::new(),
@@ -338,25 +357,27 @@ pub(super) fn line(
         sides: None,
     };
     match outcome {
-        Outcome::Held(at) => Line { at: *at, ..empty },
+        Outcome::Held(at) => CheckResult { at: *at, ..empty },
         Outcome::Broken(finding) => {
-            let Finding { at, seen, about } = finding;
-            let that = &narrowed(that, seen);
-            let fact = run
-                .seen()
-                .and_then(|seen| failure_cause::nearest_cause(that, (*at, about.as_ref()), seen));
+            let Finding { at, seen: observed, about } = finding;
+            let expectation = &narrowed(expectation, observed);
+            let fact = run.seen().and_then(|observation| {
+                failure_cause::nearest_cause(expectation, (*at, about.as_ref()), observation)
+            });
             let about = about.as_ref().map(|(kind, key)| fact_sentence::object(*kind, key));
-            let told = run.seen().zip(fact);
-            let cause = told.and_then(|(seen, fact)| failure_cause::sentence(fact, seen, lang));
-            let seen = observed_values::sentence(seen, lang);
-            let object = about.or_else(|| expectations::object_of(that).map(ToString::to_string));
-            Line { held: false, at: Some(*at), seen, object, cause, fact, ..empty }
+            let origin = run.seen().zip(fact);
+            let cause = origin
+                .and_then(|(observation, fact)| failure_cause::sentence(fact, observation, lang));
+            let observed = observed_values::sentence(observed, lang);
+            let object =
+                about.or_else(|| expectations::object_of(expectation).map(ToString::to_string));
+            CheckResult { held: false, at: Some(*at), seen: observed, object, cause, fact, ..empty }
         }
     }
 }
 
-/// A moment, as a language writes it.
+/// Formats a simulation time for `lang`.
 #[must_use]
-pub fn moment(at: SimTime, lang: Lang) -> String {
+pub fn format_time(at: SimTime, lang: Lang) -> String {
     number_format::moment(lang, at)
 }

@@ -1,4 +1,4 @@
-//! Plays the runs of an exercise on one seed, and holds its checks and rules against them.
+//! Runs an exercise on one seed and evaluates its checks and rules.
 
 use std::sync::Arc;
 
@@ -9,118 +9,122 @@ use crate::narration::verdict;
 use crate::scenario::plan::Plan;
 use crate::texts::{Key as _, Lang};
 
-use super::built_in_rules::{Baseline, are_at_stake};
+use super::built_in_rules::{Baseline, may_be_violated};
 use super::exercise_attempt::FIRST_SEED;
-use super::exercise_files::{given_objects, is_namesake, start_plan};
+use super::exercise_files::{has_same_identity, provided_objects, start_plan};
 use super::exercise_schema::Exercise;
-use super::grading::{Line, begin, line};
+use super::grading::{CheckResult, start_run, to_check_result};
 use super::grading_cases::trials;
-use super::grading_texts::Grading;
-use super::object_fields::{self, Fields};
-use super::object_rules::{Evidence, difference};
+use super::grading_texts::GradingMessage;
+use super::object_fields::{self, ObjectFields};
+use super::object_rules::{Evidence, first_difference};
 
-/// The name of the line that finds a given object redefined.
-const GIVEN: &str = "given";
+/// The name of the check that fails when a provided object is redefined.
+const PROVIDED_OBJECTS_CHECK: &str = "given";
 
-/// The lines of the checks, then those of the rules; and what the rules were held against.
+/// Returns the check results, then the rule results, and the evidence used for the rules.
 ///
-/// Manifests are the same on every seed, so only the first seed holds them against the rules.
-pub(super) fn examine(
+/// Manifests do not depend on the seed, so rules are checked against them only on the first seed.
+pub(super) fn run_checks_and_rules(
     exercise: &Exercise,
     plan: &Plan,
     seed: Option<u64>,
     lang: Lang,
-) -> Result<(Vec<Line>, Option<Evidence>), String> {
-    let turn = seed.filter(|seed| *seed != FIRST_SEED);
-    let wants_evidence = exercise.has_rules() && (turn.is_none() || exercise.incident.is_some());
-    let (mut lines, mut evidence) = (OrderedMap::<usize, Line>::new(), None);
+) -> Result<(Vec<CheckResult>, Option<Evidence>), String> {
+    let rotation = seed.filter(|seed| *seed != FIRST_SEED);
+    let wants_evidence =
+        exercise.has_rules() && (rotation.is_none() || exercise.incident.is_some());
+    let (mut lines, mut evidence) = (OrderedMap::<usize, CheckResult>::new(), None);
     let mut baseline = None;
-    for trial in trials(exercise, turn) {
+    for trial in trials(exercise, rotation) {
         let (checks, gathers) = (trial.checks(exercise), wants_evidence && trial.case.is_none());
-        // A case cannot mend a check that has failed.
+        // A later case cannot make a failed check pass.
         let is_open = |(number, _): &(usize, _)| lines.get(number).is_none_or(|line| line.held);
         if !checks.iter().any(is_open) && !gathers {
             continue;
         }
-        let mut run = begin(Arc::new(trial.plan(exercise, plan)?), seed)?;
+        let mut run = start_run(Arc::new(trial.plan(exercise, plan)?), seed)?;
         let opening = exercise.incident.as_ref().filter(|_| gathers).map(|incident| {
             run.play_until(incident.opening());
-            baseline = Baseline::of(&run);
-            stored(&run)
+            baseline = Baseline::from_run(&run);
+            stored_objects(&run)
         });
         let report = run.finish();
-        for (place, ((number, check), outcome)) in
+        for (index, ((number, check), outcome)) in
             checks.into_iter().zip(&report.outcomes).enumerate()
         {
-            let that = run.plan().expect.get(place).map_or(&check.that, |it| &it.value);
-            let mut line = line(exercise.check_name(number), that, (outcome, &run), lang);
-            if let Some(why) = verdict::why_open(place, &run, &report, lang) {
-                (line.held, line.seen) = (false, why);
+            let expectation =
+                run.plan().expect.get(index).map_or(&check.that, |spanned| &spanned.value);
+            let mut line =
+                to_check_result(exercise.check_name(number), expectation, (outcome, &run), lang);
+            if let Some(reason) = verdict::why_open(index, &run, &report, lang) {
+                (line.held, line.seen) = (false, reason);
             }
             if lines.get(&number).is_none_or(|earlier| earlier.held && !line.held) {
-                lines.insert(number, Line { case: trial.name(), ..line });
+                lines.insert(number, CheckResult { case: trial.name(), ..line });
             }
         }
         if gathers {
             evidence = Some(match opening {
-                Some(before) => Evidence { before, after: stored(&run), run },
-                None => written(exercise, plan, run)?,
+                Some(before) => Evidence { before, after: stored_objects(&run), run },
+                None => manifest_evidence(exercise, plan, run)?,
             });
         }
     }
-    let mut lines: Vec<Line> = lines.into_values().collect();
+    let mut lines: Vec<CheckResult> = lines.into_values().collect();
     if let Some(evidence) = &evidence {
-        lines.extend(
-            exercise
-                .rules
-                .iter()
-                .map(|rule| untimed(&rule.name, &rule.note, rule.that.objection(evidence, lang))),
-        );
+        lines.extend(exercise.rules.iter().map(|rule| {
+            untimed_result(&rule.name, &rule.note, rule.that.violation(evidence, lang))
+        }));
     }
-    if turn.is_none() && !exercise.files.is_empty() {
-        lines.extend(redefined(exercise, plan, lang)?);
-        baseline = end_of_start(exercise, plan, seed)?;
+    if rotation.is_none() && !exercise.files.is_empty() {
+        lines.extend(check_redefined_objects(exercise, plan, lang)?);
+        baseline = starter_baseline(exercise, plan, seed)?;
     }
     if let Some((baseline, evidence)) = baseline.zip(evidence.as_ref()) {
-        let broken = baseline.broken(exercise, &evidence.run, lang).into_iter();
-        lines.extend(broken.map(|(name, text, seen)| untimed(name, text.text(lang), Some(seen))));
+        let broken = baseline.violations(exercise, &evidence.run, lang).into_iter();
+        lines.extend(
+            broken.map(|(name, text, observed)| {
+                untimed_result(name, text.text(lang), Some(observed))
+            }),
+        );
     }
     Ok((lines, evidence))
 }
 
 impl Exercise {
-    /// Whether anything asks what the learner's objects are like.
+    /// Whether grading needs to inspect the learner's objects.
     fn has_rules(&self) -> bool {
-        let mut signs = self.misconceptions.iter().flat_map(|it| &it.when);
-        self.has_stage()
+        let mut conditions = self.misconceptions.iter().flat_map(|mistake| &mistake.when);
+        self.has_hidden_scenario()
             || !self.rules.is_empty()
             || !self.debrief.did.is_empty()
-            || signs.any(|it| it.that.is_some())
+            || conditions.any(|condition| condition.that.is_some())
     }
 }
 
-/// The cluster that the start's manifests lead to, if the learner's can break a built-in rule.
-fn end_of_start(
+/// The final cluster state for the starter manifests, if the learner's manifests could break a built-in rule.
+fn starter_baseline(
     exercise: &Exercise,
     plan: &Plan,
     seed: Option<u64>,
 ) -> Result<Option<Baseline>, String> {
     let start = start_plan(exercise)?;
-    if !are_at_stake(plan, &start) {
+    if !may_be_violated(plan, &start) {
         return Ok(None);
     }
-    let mut run = begin(Arc::new(start.judged_by([])), seed)?;
+    let mut run = start_run(Arc::new(start.judged_by([])), seed)?;
     run.finish();
-    Ok(Baseline::of(&run))
+    Ok(Baseline::from_run(&run))
 }
 
-fn untimed(name: &str, demand: &str, objection: Option<String>) -> Line {
-    Line {
+fn untimed_result(name: &str, requirement: &str, violation: Option<String>) -> CheckResult {
+    CheckResult {
         name: name.to_owned(),
-        demand: demand.to_owned(),
-        held: objection.is_none(),
+        demand: requirement.to_owned(),
+        held: violation.is_none(),
         at: None,
-        seen: objection.unwrap_or_default(),
+        seen: violation.unwrap_or_default(),
         object: None,
         cause: None,
         fact: None,
@@ -129,36 +133,60 @@ fn untimed(name: &str, demand: &str, objection: Option<String>) -> Line {
     }
 }
 
-fn stored(run: &Run) -> Vec<Fields> {
-    object_fields::of_all(run.seen().into_iter().flat_map(|seen| seen.model.everything()))
+fn stored_objects(run: &Run) -> Vec<ObjectFields> {
+    object_fields::flatten_user_objects(
+        run.seen().into_iter().flat_map(|observation| observation.model.everything()),
+    )
 }
 
-/// The manifests of the start and of the learner, with those that the learner's steps apply.
-fn written(exercise: &Exercise, plan: &Plan, run: Run) -> Result<Evidence, String> {
+/// Collects the starter manifests and the learner's, including those that the learner's steps apply.
+fn manifest_evidence(exercise: &Exercise, plan: &Plan, run: Run) -> Result<Evidence, String> {
     let start = start_plan(exercise)?;
     let objects = |plan: &Plan| {
-        let own = plan.steps.iter().filter(|step| {
-            exercise.is_own_step(&step.action.value)
-                || !start.steps.iter().any(|given| given.action == step.action)
+        let submitted = plan.steps.iter().filter(|step| {
+            exercise.applies_learner_manifest(&step.action.value)
+                || !start.steps.iter().any(|provided| provided.action == step.action)
         });
-        object_fields::of_all(plan.objects.iter().chain(own.flat_map(|step| &step.objects)))
+        object_fields::flatten_user_objects(
+            plan.objects.iter().chain(submitted.flat_map(|step| &step.objects)),
+        )
     };
     Ok(Evidence { before: objects(&start), after: objects(plan), run })
 }
 
-/// A failed line if the learner's manifests give another form to an object of the stage.
-fn redefined(exercise: &Exercise, plan: &Plan, lang: Lang) -> Result<Option<Line>, String> {
-    let later = plan.steps.iter().filter(|step| exercise.is_own_step(&step.action.value));
-    let own: Vec<&Object> = plan.objects.iter().chain(later.flat_map(|it| &it.objects)).collect();
+/// Returns a failure if the learner's manifests redefine an object of the hidden scenario.
+fn check_redefined_objects(
+    exercise: &Exercise,
+    plan: &Plan,
+    lang: Lang,
+) -> Result<Option<CheckResult>, String> {
+    let later =
+        plan.steps.iter().filter(|step| exercise.applies_learner_manifest(&step.action.value));
+    let submitted: Vec<&Object> =
+        plan.objects.iter().chain(later.flat_map(|step| &step.objects)).collect();
     let start = start_plan(exercise)?;
-    // What the learner's later manifest is meant to change is not given.
-    let meant = start.steps.iter().filter(|step| exercise.is_own_step(&step.action.value));
-    let meant: Vec<&Object> = meant.flat_map(|step| &step.objects).collect();
-    let mut given = given_objects(exercise, &start);
-    given.retain(|given| !meant.iter().any(|it| is_namesake(it, given)));
-    let objection = given.iter().find_map(|given| {
-        let mut copies = own.iter().filter(|it| is_namesake(it, given));
-        copies.find_map(|copy| difference(&Fields::of(given), &[Fields::of(copy)], &|_| true, lang))
+    // Exclude objects that the learner's later manifest is supposed to change.
+    let editable =
+        start.steps.iter().filter(|step| exercise.applies_learner_manifest(&step.action.value));
+    let editable: Vec<&Object> = editable.flat_map(|step| &step.objects).collect();
+    let mut provided = provided_objects(exercise, &start);
+    provided.retain(|provided| !editable.iter().any(|object| has_same_identity(object, provided)));
+    let violation = provided.iter().find_map(|provided| {
+        let mut copies = submitted.iter().filter(|object| has_same_identity(object, provided));
+        copies.find_map(|copy| {
+            first_difference(
+                &ObjectFields::from_object(provided),
+                &[ObjectFields::from_object(copy)],
+                &|_| true,
+                lang,
+            )
+        })
     });
-    Ok(objection.map(|seen| untimed(GIVEN, Grading::GivenStays.text(lang), Some(seen))))
+    Ok(violation.map(|observed| {
+        untimed_result(
+            PROVIDED_OBJECTS_CHECK,
+            GradingMessage::ProvidedObjectsUnchanged.text(lang),
+            Some(observed),
+        )
+    }))
 }

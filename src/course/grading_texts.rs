@@ -1,25 +1,24 @@
-//! Texts about manifests, rules and incidents: what the grader saw, and what an author is told.
+//! Grader messages about manifests, rules and incidents, for learners and exercise authors.
 
 crate::texts! {
-    /// Sentences of the grader.
-    pub enum Grading {
+    pub enum GradingMessage {
         Differs { tr: "{object}: {path} alanı {before} idi, şimdi {after}", en: "{object}: {path} was {before} and is now {after}" },
         Unset { tr: "boş", en: "unset" },
         Missing { tr: "{object} yok", en: "{object} does not exist" },
         Present { tr: "{object}: {path} alanı yazılmış", en: "{object}: {path} is set" },
-        Lacks { tr: "{object}: {path} alanı istenen değerde değil", en: "{object}: {path} does not have the required value" },
+        WrongValue { tr: "{object}: {path} alanı istenen değerde değil", en: "{object}: {path} does not have the required value" },
         Added { tr: "{object} eklenmiş", en: "{object} was added" },
-        MayNot { tr: "{user} şunu yapamıyor: {what}", en: "{user} may not: {what}" },
-        MayAlso { tr: "{user} şunları da yapabiliyor: {what}", en: "{user} may also: {what}" },
-        GivenStays { tr: "Kümede hazır bulunan nesneler olduğu gibi kalır", en: "The objects that the cluster already has stay as they are" },
-        SystemStays { tr: "kube-system ad alanındaki nesneler olduğu gibi kalır", en: "The objects in the namespace kube-system stay as they are" },
-        NoNewRights { tr: "Kimse, görevin gerektirmediği bir izin kazanmaz", en: "Nobody gains a permission that the task does not call for" },
+        MissingPermission { tr: "{user} şunu yapamıyor: {what}", en: "{user} may not: {what}" },
+        ExtraPermission { tr: "{user} şunları da yapabiliyor: {what}", en: "{user} may also: {what}" },
+        ProvidedObjectsUnchanged { tr: "Kümede hazır bulunan nesneler olduğu gibi kalır", en: "The objects that the cluster already has stay as they are" },
+        SystemObjectsUnchanged { tr: "kube-system ad alanındaki nesneler olduğu gibi kalır", en: "The objects in the namespace kube-system stay as they are" },
+        NoNewPermissions { tr: "Kimse, görevin gerektirmediği bir izin kazanmaz", en: "Nobody gains a permission that the task does not call for" },
         OldAnswerCounts { tr: "YAML dosyalarına dokunmadığınız için eski yanıtınız denetleniyor: {old}", en: "You have not changed the YAML files, so your earlier answer is graded: {old}" },
         ManifestsCount { tr: "YAML dosyaları denetleniyor; {old} dikkate alınmıyor.", en: "The YAML files are graded; {old} is ignored." },
         Example { tr: "örnek: {example}", en: "example: {example}" },
 
-        NotALine { tr: "her satır kubectl, sleep, at ya da request ile başlamalıdır", en: "each line must begin with kubectl, sleep, at or request" },
-        NotATime { tr: "bir süre yazın, örneğin 30 ya da 2m", en: "write a duration, such as 30 or 2m" },
+        InvalidLine { tr: "her satır kubectl, sleep, at ya da request ile başlamalıdır", en: "each line must begin with kubectl, sleep, at or request" },
+        InvalidDuration { tr: "bir süre yazın, örneğin 30 ya da 2m", en: "write a duration, such as 30 or 2m" },
         TimeGoesBack { tr: "saat geri alınamaz", en: "the clock cannot go back" },
         TooLate { tr: "bir vaka en çok {most} sürer; --reset ile baştan başlayın", en: "an incident lasts {most} at most; begin again with --reset" },
         OpenHeredoc { tr: "{end} satırı eksik", en: "the line {end} is missing" },
@@ -33,7 +32,7 @@ crate::texts! {
         OtherReason { tr: "yanlış çözüm “{name}”, {fails} denetiminde kalmalıydı; kaldıkları: {failed}", en: "the near-miss “{name}” should fail {fails}; it fails: {failed}" },
         NearMissPasses { tr: "yanlış çözüm “{name}” geçiyor", en: "the near-miss “{name}” passes" },
         CorrectFails { tr: "doğru çözüm “{name}” geçmiyor: {why}", en: "the correct solution “{name}” fails: {why}" },
-        Untried { tr: "“{name}” denenemedi: {why}", en: "“{name}” cannot be tried: {why}" },
+        CannotRun { tr: "“{name}” denenemedi: {why}", en: "“{name}” cannot be tried: {why}" },
         NoSuchText { tr: "{file} içinde “{text}” yok", en: "{file} does not contain “{text}”" },
         NoSuchFile { tr: "{file} yok", en: "{file} does not exist" },
         NoSuchCheck { tr: "{name} adında bir denetim yok", en: "there is no check called {name}" },

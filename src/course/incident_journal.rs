@@ -23,16 +23,16 @@ use crate::wire::Note;
 
 use super::exercise_files;
 use super::exercise_schema::Exercise;
-use super::grading::{self, Work};
-use super::grading_texts::Grading;
-use super::ron_loader::Reading;
+use super::grading::{self, Submission};
+use super::grading_texts::GradingMessage;
+use super::ron_loader::RonLoader;
 
 /// The journal, in the learner's folder of the incident.
 pub const FILE: &str = "journal.txt";
 /// The virtual time that one typed command takes.
-pub const COMMAND_TAKES: Span = Span::secs(2);
+pub const COMMAND_DURATION: Span = Span::secs(2);
 /// The clock stops here, because every verdict replays all of it.
-pub const LATEST: SimTime = SimTime::from_secs(4 * 3600);
+pub const MAX_TIME: SimTime = SimTime::from_secs(4 * 3600);
 
 /// The timing of an incident.
 #[derive(Clone, Debug, PartialEq, Deserialize)]
@@ -41,14 +41,14 @@ pub struct Incident {
     /// When the learner gets the cluster.
     pub opens: Duration,
     /// How long the cluster is left alone after the learner has finished. Default: a minute.
-    #[serde(default = "minute")]
+    #[serde(default = "one_minute")]
     pub settle: Duration,
     /// How long it is then observed. Default: a minute.
-    #[serde(default = "minute")]
+    #[serde(default = "one_minute")]
     pub watch: Duration,
 }
 
-fn minute() -> Duration {
+fn one_minute() -> Duration {
     Duration(Span::mins(1))
 }
 
@@ -60,95 +60,108 @@ impl Incident {
     }
 }
 
-/// The stage with the journal's steps. The plan ends at the journal's clock.
-pub(super) fn load(exercise: &Exercise, disk: &dyn Sources) -> Loaded<Work> {
-    let mut loaded = exercise_files::stage(exercise, disk);
-    let (Some(Work::Scenario(both)), Some(incident)) = (&mut loaded.value, &exercise.incident)
+/// Loads the hidden scenario and adds the journal's steps. The plan ends at the journal's final time.
+pub(super) fn load(exercise: &Exercise, disk: &dyn Sources) -> Loaded<Submission> {
+    let mut loaded = exercise_files::load_hidden_scenario(exercise, disk);
+    let (Some(Submission::Scenario(parsed)), Some(incident)) =
+        (&mut loaded.value, &exercise.incident)
     else {
         return loaded;
     };
-    let mut reading = Reading::default();
-    let Some(file) = reading.fetch(&exercise.desk_file(), disk) else { return reading.done(None) };
-    let Some(source) = reading.files.get(file).cloned() else { return reading.done(None) };
-    let mut script = Script { exercise, clock: incident.opening(), steps: Vec::new() };
+    let mut reading = RonLoader::default();
+    let Some(file) = reading.read_file(&exercise.desk_file(), disk) else {
+        return reading.finish(None);
+    };
+    let Some(source) = reading.files.get(file).cloned() else { return reading.finish(None) };
+    let mut script = JournalParser { exercise, clock: incident.opening(), steps: Vec::new() };
     let mut lines = source.text.lines().enumerate();
     while let Some((number, line)) = lines.next() {
-        if let Err(why) = script.line(line.trim(), &mut lines.by_ref().map(|(_, line)| line)) {
+        if let Err(error) =
+            script.parse_line(line.trim(), &mut lines.by_ref().map(|(_, line)| line))
+        {
             let start = source.line_start(number + 1);
-            let place = Place { file, span: source::Span::new(start, start + line.len()) };
-            reading.found.push(Diagnostic::error(&BAD_KUBECTL, place).arg("why", why));
-            return reading.done(None);
+            let location = Place { file, span: source::Span::new(start, start + line.len()) };
+            reading.diagnostics.push(Diagnostic::error(&BAD_KUBECTL, location).arg("why", error));
+            return reading.finish(None);
         }
     }
-    both.0.steps.extend(script.steps);
-    both.0.steps.sort_by_key(|step| step.at);
-    both.0.until = script.clock;
+    parsed.0.steps.extend(script.steps);
+    parsed.0.steps.sort_by_key(|step| step.at);
+    parsed.0.until = script.clock;
     loaded
 }
 
-/// A journal that is being read.
-struct Script<'e> {
+struct JournalParser<'e> {
     exercise: &'e Exercise,
     clock: SimTime,
     steps: Vec<PlannedStep>,
 }
 
-impl Script<'_> {
-    fn line(&mut self, line: &str, rest: &mut dyn Iterator<Item = &str>) -> Result<(), String> {
+impl JournalParser<'_> {
+    fn parse_line(
+        &mut self,
+        line: &str,
+        rest: &mut dyn Iterator<Item = &str>,
+    ) -> Result<(), String> {
         let lang = self.exercise.lang;
         let (word, argument) = line.split_once(char::is_whitespace).unwrap_or((line, ""));
-        let time = || seconds(argument).ok_or(Grading::NotATime.text(lang));
+        let time =
+            || parse_sleep_duration(argument).ok_or(GradingMessage::InvalidDuration.text(lang));
         match word {
             _ if line.is_empty() || line.starts_with('#') => Ok(()),
             "sleep" => self.advance(time()?),
             "at" => {
                 let at = SimTime::ZERO + time()?;
                 if at < self.clock {
-                    return Err(Grading::TimeGoesBack.text(lang).to_owned());
+                    return Err(GradingMessage::TimeGoesBack.text(lang).to_owned());
                 }
                 self.advance(at.since(self.clock))
             }
-            "kubectl" | "k" => self.kubectl(argument, rest),
+            "kubectl" | "k" => self.parse_kubectl(argument, rest),
             _ if line.starts_with("request(") => {
                 let request @ Action::Request(_) = action(line, lang)? else {
-                    return Err(Grading::NotALine.text(lang).to_owned());
+                    return Err(GradingMessage::InvalidLine.text(lang).to_owned());
                 };
                 self.push(request, Vec::new());
                 Ok(())
             }
-            _ => Err(Grading::NotALine.text(lang).to_owned()),
+            _ => Err(GradingMessage::InvalidLine.text(lang).to_owned()),
         }
     }
 
-    fn kubectl(&mut self, words: &str, rest: &mut dyn Iterator<Item = &str>) -> Result<(), String> {
+    fn parse_kubectl(
+        &mut self,
+        args: &str,
+        rest: &mut dyn Iterator<Item = &str>,
+    ) -> Result<(), String> {
         let (exercise, lang) = (self.exercise, self.exercise.lang);
-        let step = match heredoc(words) {
-            Some((words, end)) => {
+        let step = match split_heredoc(args) {
+            Some((args, end)) => {
                 let mut body = String::new();
                 loop {
                     match rest.next() {
                         Some(line) if line.trim() == end => break,
                         Some(line) => body.extend([line, "\n"]),
-                        None => return Err(Grading::OpenHeredoc.fill(lang, &[("end", end)])),
+                        None => return Err(GradingMessage::OpenHeredoc.fill(lang, &[("end", end)])),
                     }
                 }
-                format!("kubectl({:?}, stdin: inline({body:?}))", words.trim())
+                format!("kubectl({:?}, stdin: inline({body:?}))", args.trim())
             }
-            None => format!("kubectl({words:?})"),
+            None => format!("kubectl({args:?})"),
         };
         // `-f` finds what the learner was given, and nothing else of the course.
-        let given = |name: &str| {
+        let read_provided = |name: &str| {
             let path = exercise.given.iter().find(|path| path.rsplit('/').next() == Some(name));
             path.and_then(|path| exercise.asset(path)).map(str::to_owned).ok_or(ReadError::NotFound)
         };
-        let (action, objects) = action_with_objects(&step, FILE, &given, lang)?;
+        let (action, objects) = action_with_objects(&step, FILE, &read_provided, lang)?;
         if let Action::Kubectl(kubectl) = &action {
             kubectl
                 .invocation()
-                .map_err(|why| why.lines().next().unwrap_or_default().to_owned())?;
+                .map_err(|error| error.lines().next().unwrap_or_default().to_owned())?;
         }
         self.push(action, objects);
-        self.advance(COMMAND_TAKES)
+        self.advance(COMMAND_DURATION)
     }
 
     fn push(&mut self, action: Action, objects: Vec<crate::api::Object>) {
@@ -160,42 +173,41 @@ impl Script<'_> {
     }
 
     fn advance(&mut self, span: Span) -> Result<(), String> {
-        if span > LATEST.since(self.clock.min(LATEST)) {
-            return Err(too_late(self.exercise.lang));
+        if span > MAX_TIME.since(self.clock.min(MAX_TIME)) {
+            return Err(time_limit_message(self.exercise.lang));
         }
         self.clock += span;
         Ok(())
     }
 }
 
-/// A line that ends with `<<EOF`: what stands before, and the word that ends the here-document.
+/// Splits a line that ends with `<<EOF` into the command and the delimiter.
 #[must_use]
-pub fn heredoc(line: &str) -> Option<(&str, &str)> {
+pub fn split_heredoc(line: &str) -> Option<(&str, &str)> {
     let (command, end) = line.rsplit_once("<<")?;
     let end = end.trim().trim_matches(['\'', '"']);
     (!end.is_empty() && end.chars().all(char::is_alphanumeric)).then_some((command, end))
 }
 
-/// Says that the clock has reached [`LATEST`].
 #[must_use]
-pub fn too_late(lang: Lang) -> String {
-    Grading::TooLate.fill(lang, &[("most", LATEST.since(SimTime::ZERO).to_string())])
+pub fn time_limit_message(lang: Lang) -> String {
+    GradingMessage::TooLate.fill(lang, &[("most", MAX_TIME.since(SimTime::ZERO).to_string())])
 }
 
 /// The argument of `sleep`: seconds, or a duration with its unit.
 #[must_use]
-pub fn seconds(word: &str) -> Option<Span> {
+pub fn parse_sleep_duration(word: &str) -> Option<Span> {
     let word = word.trim();
     let span = word.parse::<Span>().or_else(|_| format!("{word}s").parse()).ok()?;
-    // More is refused later; this only keeps sums from overflowing.
+    // Larger values are rejected later; this cap only prevents overflow.
     Some(span.min(Span::hours(1_000)))
 }
 
-/// The plan in which a learner goes on working, until `until`. Nothing in it tells the cause.
+/// The plan for an interactive session up to `until`, without anything that reveals the cause.
 #[must_use]
 pub fn live_plan(plan: &Plan, until: SimTime) -> Plan {
     let mut plan = plan.clone().judged_by([]);
-    (plan.until, plan.seed) = (until.min(LATEST), super::exercise_attempt::FIRST_SEED);
+    (plan.until, plan.seed) = (until.min(MAX_TIME), super::exercise_attempt::FIRST_SEED);
     plan.notes.clear();
     plan.bookmarks.clear();
     plan
@@ -209,9 +221,9 @@ pub fn without_clock(journal: &str) -> &str {
     parts.map_or(text, |(before, _)| before)
 }
 
-/// A journal whose clock was `clock`, with the API requests among `actions`, and its clock at `now`.
+/// Appends the API requests in `actions` to a journal and advances its time from `clock` to `now`.
 #[must_use]
-pub fn extended<'a>(
+pub fn append_requests<'a>(
     journal: &str,
     command: &str,
     actions: impl Iterator<Item = (SimTime, &'a UserAction)>,
@@ -219,11 +231,12 @@ pub fn extended<'a>(
 ) -> String {
     let mut text = format!("{}\n", without_clock(journal));
     let mut at = |moment: SimTime| {
-        clock = clock.max(moment).min(LATEST);
+        clock = clock.max(moment).min(MAX_TIME);
         let time = format!("{}.{:09}", clock.as_secs(), clock.as_nanos() % 1_000_000_000);
         format!("at {}s\n", time.trim_end_matches('0').trim_end_matches('.'))
     };
-    let mut writes = actions.filter(|(_, it)| matches!(it.action, Action::Request(_))).peekable();
+    let mut writes =
+        actions.filter(|(_, entry)| matches!(entry.action, Action::Request(_))).peekable();
     if writes.peek().is_some() && !command.is_empty() {
         // Writing to a String cannot fail.
         let _ = writeln!(text, "\n# {}", command.replace(char::is_control, " "));
@@ -234,22 +247,22 @@ pub fn extended<'a>(
     text + &at(now)
 }
 
-/// The commands of an author's script that fail, each as a sentence: such a script proves nothing.
-pub(super) fn failed_commands(exercise: &Exercise, work: &Work, lang: Lang) -> Vec<String> {
-    let (Work::Scenario(both), Some(incident)) = (work, &exercise.incident) else {
+/// Describes each failing command in an author's script. Such a script is not a valid test.
+pub(super) fn failed_commands(exercise: &Exercise, work: &Submission, lang: Lang) -> Vec<String> {
+    let (Submission::Scenario(parsed), Some(incident)) = (work, &exercise.incident) else {
         return Vec::new();
     };
-    let plan = live_plan(&both.0, both.0.until + COMMAND_TAKES);
-    let Ok(mut run) = grading::begin(plan.into(), None) else { return Vec::new() };
+    let plan = live_plan(&parsed.0, parsed.0.until + COMMAND_DURATION);
+    let Ok(mut run) = grading::start_run(plan.into(), None) else { return Vec::new() };
     run.finish();
-    let facts = Run::seen(&run).into_iter().flat_map(|seen| seen.facts.iter());
+    let facts = Run::seen(&run).into_iter().flat_map(|observation| observation.facts.iter());
     let failed = facts.filter(|(_, fact)| fact.at > incident.opening()).filter_map(|(_, fact)| {
-        let What::Noted(Note::Kubectl { command, outcome: Some(Err(why)) }) = &fact.what else {
+        let What::Noted(Note::Kubectl { command, outcome: Some(Err(error)) }) = &fact.what else {
             return None;
         };
         Some(
-            Grading::CommandFails
-                .fill(lang, &[("command", command.as_str()), ("why", why.as_str())]),
+            GradingMessage::CommandFails
+                .fill(lang, &[("command", command.as_str()), ("why", error.as_str())]),
         )
     });
     failed.collect()

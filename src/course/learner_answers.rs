@@ -7,34 +7,37 @@ use crate::scenario::source::Sources;
 use crate::scenario::syntax_tree::{Node, Value};
 use crate::texts::fold;
 
-use super::ron_loader::Reading;
+use super::ron_loader::RonLoader;
+
+#[doc(hidden)]
+pub use crate::aliases::learner_answers::*;
 
 /// One answer.
 #[derive(Clone, Debug, PartialEq)]
-pub enum Answer {
-    /// Nothing yet.
+pub enum LearnerAnswer {
+    /// Not answered yet.
     Hole,
     /// A number; times in seconds.
     Number(f64),
     /// A word.
     Text(String),
-    /// Words in an order.
+    /// An ordered list of words.
     List(Vec<String>),
 }
 
-impl Answer {
-    /// As it is shown.
+impl LearnerAnswer {
+    /// Formats the answer for display.
     #[must_use]
     pub fn shown(&self) -> String {
         match self {
-            Answer::Hole => "?".to_owned(),
-            Answer::Number(number) => number.to_string(),
-            Answer::Text(text) => text.clone(),
-            Answer::List(words) => words.join(", "),
+            LearnerAnswer::Hole => "?".to_owned(),
+            LearnerAnswer::Number(number) => number.to_string(),
+            LearnerAnswer::Text(text) => text.clone(),
+            LearnerAnswer::List(words) => words.join(", "),
         }
     }
 
-    /// Whether it is this text, however it is spelt.
+    /// Whether the answer equals `text`, ignoring case and diacritics.
     #[must_use]
     pub fn is(&self, text: &str) -> bool {
         fold(self.shown().trim()) == fold(text.trim())
@@ -42,52 +45,52 @@ impl Answer {
 }
 
 /// All answers by the names of their questions.
-pub type Answers = OrderedMap<String, Answer>;
+pub type LearnerAnswers = OrderedMap<String, LearnerAnswer>;
 
 /// Reads an answer file.
 #[must_use]
-pub fn load(name: &str, sources: &dyn Sources) -> Loaded<Answers> {
-    let mut reading = Reading::default();
-    let tree = reading.fetch(name, sources).and_then(|id| reading.tree(id));
+pub fn load(name: &str, sources: &dyn Sources) -> Loaded<LearnerAnswers> {
+    let mut reading = RonLoader::default();
+    let tree = reading.read_file(name, sources).and_then(|id| reading.parse_tree(id));
     let answers = tree.map(|tree| {
-        tree.entries().iter().map(|entry| (entry.key.clone(), answer(&entry.value))).collect()
+        tree.entries().iter().map(|entry| (entry.key.clone(), parse_answer(&entry.value))).collect()
     });
-    reading.done(answers)
+    reading.finish(answers)
 }
 
 #[expect(clippy::cast_precision_loss, reason = "answers of people are small numbers")]
-fn answer(node: &Node) -> Answer {
+fn parse_answer(node: &Node) -> LearnerAnswer {
     match &node.value {
-        Value::Int(number) => Answer::Number(*number as f64),
-        Value::Float(number) => Answer::Number(*number),
-        Value::Bool(value) => Answer::Text(value.to_string()),
-        Value::Str(text) => word(text),
-        Value::Word(text) if text == "None" => Answer::Hole,
-        Value::Word(text) => Answer::Text(text.clone()),
-        Value::Seq(items) | Value::Tuple(None, items) => list(items),
-        Value::Tuple(Some(_), items) => items.first().map_or(Answer::Hole, answer),
-        Value::Null | Value::Map(_) | Value::Fields(..) => Answer::Hole,
+        Value::Int(number) => LearnerAnswer::Number(*number as f64),
+        Value::Float(number) => LearnerAnswer::Number(*number),
+        Value::Bool(value) => LearnerAnswer::Text(value.to_string()),
+        Value::Str(text) => parse_text(text),
+        Value::Word(text) if text == "None" => LearnerAnswer::Hole,
+        Value::Word(text) => LearnerAnswer::Text(text.clone()),
+        Value::Seq(items) | Value::Tuple(None, items) => parse_list(items),
+        Value::Tuple(Some(_), items) => items.first().map_or(LearnerAnswer::Hole, parse_answer),
+        Value::Null | Value::Map(_) | Value::Fields(..) => LearnerAnswer::Hole,
     }
 }
 
-fn word(text: &str) -> Answer {
+fn parse_text(text: &str) -> LearnerAnswer {
     let text = text.trim();
     if text.is_empty() || text == "?" {
-        return Answer::Hole;
+        return LearnerAnswer::Hole;
     }
-    let starts = text.starts_with(|letter: char| letter.is_ascii_digit());
+    let starts = text.starts_with(|ch: char| ch.is_ascii_digit());
     match text.parse::<Duration>() {
-        Ok(span) if starts => Answer::Number(span.0.as_secs_f64()),
-        Ok(_) | Err(_) => Answer::Text(text.to_owned()),
+        Ok(span) if starts => LearnerAnswer::Number(span.0.as_secs_f64()),
+        Ok(_) | Err(_) => LearnerAnswer::Text(text.to_owned()),
     }
 }
 
-fn list(items: &[Node]) -> Answer {
-    let words: Vec<Answer> = items.iter().map(answer).collect();
-    if words.is_empty() || words.contains(&Answer::Hole) {
-        return Answer::Hole;
+fn parse_list(items: &[Node]) -> LearnerAnswer {
+    let words: Vec<LearnerAnswer> = items.iter().map(parse_answer).collect();
+    if words.is_empty() || words.contains(&LearnerAnswer::Hole) {
+        return LearnerAnswer::Hole;
     }
-    Answer::List(words.iter().map(Answer::shown).collect())
+    LearnerAnswer::List(words.iter().map(LearnerAnswer::shown).collect())
 }
 
 #[cfg(test)]
@@ -96,12 +99,12 @@ mod tests {
     use crate::scenario::source::Texts;
 
     #[test]
-    fn answers_are_numbers_times_words_and_lists() {
+    fn parses_numbers_durations_words_and_lists() {
         let text =
             "(a: 50, b: \"1m\", c: \"n2\", d: None, e: \"?\", f: [\"x\", \"y\"], g: [\"?\"])";
         let sources = Texts::new().with("a.ron", text);
         let answers = load("a.ron", &sources).value.unwrap_or_default();
-        let shown: Vec<String> = answers.values().map(Answer::shown).collect();
-        assert_eq!(shown, ["50", "60", "n2", "?", "?", "x, y", "?"]);
+        let displayed: Vec<String> = answers.values().map(LearnerAnswer::shown).collect();
+        assert_eq!(displayed, ["50", "60", "n2", "?", "?", "x, y", "?"]);
     }
 }

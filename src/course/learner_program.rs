@@ -1,7 +1,7 @@
 //! A learner's program that takes part in a run.
 //!
-//! While it thinks, the cluster's clock stands. What it answers becomes steps of the scenario: the run
-//! can be played again, judged and looked at without the program.
+//! The simulation clock is paused while the program computes. Its responses become scenario steps, so the run
+//! can be replayed, graded and inspected without the program.
 
 use std::sync::Arc;
 
@@ -22,32 +22,37 @@ use crate::texts::learner_program::Program;
 
 use super::embedded_assets;
 use super::exercise_schema::Exercise;
-use super::grading::{self, Work};
+use super::grading::{self, Submission};
 
-/// How often a controller is asked.
-const EVERY: Span = Span::secs(1);
+#[doc(hidden)]
+pub use crate::aliases::learner_program::*;
 
-/// The part that the program plays.
+/// The interval between queries to a controller program.
+const POLL_INTERVAL: Span = Span::secs(1);
+
+/// The role of the learner's program.
 #[derive(Clone, Debug, PartialEq, Deserialize)]
-pub enum Part {
-    /// Keeps as many pods as are wanted.
-    Controller(Controller),
+#[serde(rename = "Part")]
+pub enum ProgramRole {
+    /// Maintains the desired number of pods.
+    Controller(ControllerRole),
     /// Chooses nodes for pods.
     Scorer(Scorer),
 }
 
 /// A controller of pods without an owner.
 #[derive(Clone, Debug, PartialEq, Deserialize)]
-pub struct Controller {
-    /// Its pods, by the beginning of their names: `pod/gise-*`.
+#[serde(rename = "Controller")]
+pub struct ControllerRole {
+    /// The managed pods, by name prefix: `pod/gise-*`.
     pub pods: ObjectRef,
-    /// The object that says how many are wanted.
+    /// The object that holds the desired pod count.
     pub wanted: ObjectRef,
-    /// Where it says so.
+    /// The field path of the desired count.
     pub path: Spanned<FieldPath>,
     /// The manifest of a new pod, with `NAME` for its name.
     pub pod: String,
-    /// When it begins.
+    /// The start time.
     pub from: Duration,
 }
 
@@ -56,83 +61,89 @@ pub struct Controller {
 pub struct Scorer {
     /// The manifest of a pod, with `NAME`, `NODE`, `CPU` and `MEMORY`.
     pub pod: String,
-    /// The pods, in the order in which they come.
-    pub pods: Vec<Coming>,
+    /// The pods, in arrival order.
+    pub pods: Vec<PodArrival>,
 }
 
-/// A pod that comes.
+/// A pod to schedule.
 #[derive(Clone, Debug, PartialEq, Deserialize)]
-pub struct Coming {
-    /// When.
+#[serde(rename = "Coming")]
+pub struct PodArrival {
+    /// The arrival time.
     pub at: Duration,
-    /// Its name.
+    /// The pod name.
     pub name: String,
-    /// What it asks for \[thousandths of a core\].
+    /// The CPU request in millicores.
     pub cpu: u64,
-    /// What it asks for \[MiB\].
+    /// The memory request in MiB.
     pub memory: u64,
 }
 
-/// Whoever answers for the program: a question of several lines, an answer of several lines.
-pub type Ask<'a> = dyn FnMut(&str) -> Result<Vec<String>, String> + 'a;
+/// A callback that sends a multi-line query to the program and returns its response lines.
+pub type QueryProgram<'a> = dyn FnMut(&str) -> Result<Vec<String>, String> + 'a;
 
-/// Plays the exercise's scenario with the program in it, and writes down what the program did: the
-/// scenario with its steps.
+/// Runs the exercise with the program and returns the scenario text with the program's actions as steps.
 ///
-/// Errors: the program did not answer, or something that cannot be done.
-pub fn play(
+/// Errors: the program did not respond, or requested an invalid action.
+pub fn run_with_program(
     exercise: &Exercise,
-    part: &Part,
-    ask: &mut Ask<'_>,
+    part: &ProgramRole,
+    ask: &mut QueryProgram<'_>,
     lang: Lang,
 ) -> Result<String, String> {
-    let loaded = grading::shelved(exercise, "start.ron");
-    let Some(Work::Scenario(both)) = loaded.value else { return Err(exercise.id.clone()) };
-    let plan = Arc::new(both.0);
-    let mut timeline = Timeline::new(plan, Options::default()).map_err(|why| why.to_string())?;
+    let loaded = grading::load_embedded(exercise, "start.ron");
+    let Some(Submission::Scenario(parsed)) = loaded.value else { return Err(exercise.id.clone()) };
+    let plan = Arc::new(parsed.0);
+    let mut timeline =
+        Timeline::new(plan, Options::default()).map_err(|error| error.to_string())?;
     match part {
-        Part::Controller(own) => control(own, &mut timeline, ask, lang)?,
-        Part::Scorer(own) => place(own, &mut timeline, ask, lang)?,
+        ProgramRole::Controller(role) => run_controller(role, &mut timeline, ask, lang)?,
+        ProgramRole::Scorer(role) => run_scorer(role, &mut timeline, ask, lang)?,
     }
-    let written = timeline.actions().written_into(&exercise.start_text());
-    written.ok_or_else(|| exercise.id.clone())
+    let scenario = timeline.actions().written_into(&exercise.start_text());
+    scenario.ok_or_else(|| exercise.id.clone())
 }
 
-fn control(
-    own: &Controller,
+fn run_controller(
+    role: &ControllerRole,
     timeline: &mut Timeline,
-    ask: &mut Ask<'_>,
+    ask: &mut QueryProgram<'_>,
     lang: Lang,
 ) -> Result<(), String> {
-    let mut at = SimTime::ZERO + own.from.0;
+    let mut at = SimTime::ZERO + role.from.0;
     while at < timeline.end() {
         timeline.seek(at);
-        let question = timeline.run().seen().map(|seen| own.question(seen)).unwrap_or_default();
+        let question = timeline
+            .run()
+            .seen()
+            .map(|observation| role.build_query(observation))
+            .unwrap_or_default();
         for line in ask(&question)? {
-            let words = match line.split_once(' ') {
-                Some(("create", name)) if is_dns1123_label(name) => own.creation(name),
+            let step = match line.split_once(' ') {
+                Some(("create", name)) if is_dns1123_label(name) => role.create_step(name),
                 Some(("delete", name)) if is_dns1123_label(name) => {
                     format!("delete(\"pod/{name}\")")
                 }
                 _ => return Err(Program::NotAnAnswer.fill(lang, &[("line", line.as_str())])),
             };
-            act(timeline, words, lang)?;
+            execute_step(timeline, step, lang)?;
         }
-        at += EVERY;
+        at += POLL_INTERVAL;
     }
     Ok(())
 }
 
-impl Controller {
-    fn question(&self, seen: &Observation) -> String {
-        let key =
-            |of: &ObjectRef| crate::api::ObjectKey::new(of.namespace.as_str(), of.name.as_str());
-        let object = seen.model.get(self.wanted.kind, &key(&self.wanted));
+impl ControllerRole {
+    fn build_query(&self, observation: &Observation) -> String {
+        let key = |reference: &ObjectRef| {
+            crate::api::ObjectKey::new(reference.namespace.as_str(), reference.name.as_str())
+        };
+        let object = observation.model.get(self.wanted.kind, &key(&self.wanted));
         let json = object.map(crate::api::Object::to_json).unwrap_or_default();
-        let wanted = self.path.value.find(&json);
-        let wanted = wanted.as_str().map_or_else(|| wanted.to_string(), str::to_owned);
-        let mut lines = format!("wanted {wanted}\n");
-        for pod in seen.model.of::<Pod>() {
+        let desired = self.path.value.find(&json);
+        let desired = desired.as_str().map_or_else(|| desired.to_string(), str::to_owned);
+        let mut lines = format!("wanted {desired}\n");
+        for pod in observation.model.of::<Pod>() {
             let meta = pod.meta();
             if !self.pods.matches(crate::api::Kind::Pod, &meta.namespace, &meta.name) {
                 continue;
@@ -147,21 +158,25 @@ impl Controller {
         lines
     }
 
-    fn creation(&self, name: &str) -> String {
-        applied(&self.pod.replace("NAME", name))
+    fn create_step(&self, name: &str) -> String {
+        apply_step(&self.pod.replace("NAME", name))
     }
 }
 
-fn place(
-    own: &Scorer,
+fn run_scorer(
+    role: &Scorer,
     timeline: &mut Timeline,
-    ask: &mut Ask<'_>,
+    ask: &mut QueryProgram<'_>,
     lang: Lang,
 ) -> Result<(), String> {
-    for pod in &own.pods {
+    for pod in &role.pods {
         timeline.seek(SimTime::ZERO + pod.at.0);
-        let nodes = timeline.run().seen().map(|seen| roomy(pod, seen)).unwrap_or_default();
-        let Coming { name, cpu, memory, .. } = pod;
+        let nodes = timeline
+            .run()
+            .seen()
+            .map(|observation| feasible_nodes(pod, observation))
+            .unwrap_or_default();
+        let PodArrival { name, cpu, memory, .. } = pod;
         let question = format!("pod {name} {cpu} {memory}\n{}", nodes.concat());
         let mut best: Option<(u64, String)> = None;
         for line in ask(&question)? {
@@ -173,50 +188,56 @@ fn place(
             let Some((score, node)) = scored.filter(|(score, _)| *score <= 100) else {
                 return Err(Program::NotAScore.fill(lang, &[("line", line.as_str())]));
             };
-            // Nodes come by name: the first of equals wins.
-            if best.as_ref().is_none_or(|(most, _)| score > *most) {
+            // Nodes are sorted by name; the first wins a tie.
+            if best.as_ref().is_none_or(|(max, _)| score > *max) {
                 best = Some((score, node.to_owned()));
             }
         }
-        // Without room anywhere the pod does not come: nobody could have placed it.
+        // A pod that fits on no node is skipped, since no scorer could place it.
         if let Some((_, node)) = best {
-            let text = own.pod.replace("NAME", name).replace("NODE", &node);
+            let text = role.pod.replace("NAME", name).replace("NODE", &node);
             let text = text.replace("CPU", &format!("{cpu}m"));
-            act(timeline, applied(&text.replace("MEMORY", &format!("{memory}Mi"))), lang)?;
+            execute_step(
+                timeline,
+                apply_step(&text.replace("MEMORY", &format!("{memory}Mi"))),
+                lang,
+            )?;
         }
     }
     Ok(())
 }
 
-/// The nodes on which a pod has room, a line for each, by name.
-fn roomy(pod: &Coming, seen: &Observation) -> Vec<String> {
-    let of = |list: &ResourceList, name: &str| list.get(name).copied().unwrap_or_default();
-    let cpu = |list: &ResourceList| u64::try_from(of(list, "cpu").milli_value()).unwrap_or(0);
-    let memory = |list: &ResourceList| u64::try_from(of(list, "memory").value() >> 20).unwrap_or(0);
+/// One line for each node that the pod fits on, sorted by name.
+fn feasible_nodes(pod: &PodArrival, observation: &Observation) -> Vec<String> {
+    let quantity = |list: &ResourceList, name: &str| list.get(name).copied().unwrap_or_default();
+    let cpu = |list: &ResourceList| u64::try_from(quantity(list, "cpu").milli_value()).unwrap_or(0);
+    let memory =
+        |list: &ResourceList| u64::try_from(quantity(list, "memory").value() >> 20).unwrap_or(0);
     let mut lines = Vec::new();
-    for node in seen.model.of::<Node>().filter(|node| node.spec.taints.is_empty()) {
+    for node in observation.model.of::<Node>().filter(|node| node.spec.taints.is_empty()) {
         let name: &Str = &node.metadata.name;
-        let asked: Vec<ResourceList> =
-            seen.model.pods_on(name).map(|pod| pod.spec.requests()).collect();
-        let cpu_booked: u64 = asked.iter().map(cpu).sum();
-        let memory_booked: u64 = asked.iter().map(memory).sum();
-        let (has_cpu, has_memory) =
+        let requests: Vec<ResourceList> =
+            observation.model.pods_on(name).map(|pod| pod.spec.requests()).collect();
+        let cpu_used: u64 = requests.iter().map(cpu).sum();
+        let memory_used: u64 = requests.iter().map(memory).sum();
+        let (total_cpu, total_memory) =
             (cpu(&node.status.allocatable), memory(&node.status.allocatable));
-        if cpu_booked + pod.cpu <= has_cpu && memory_booked + pod.memory <= has_memory {
+        if cpu_used + pod.cpu <= total_cpu && memory_used + pod.memory <= total_memory {
             lines
-                .push(format!("node {name} {has_cpu} {cpu_booked} {has_memory} {memory_booked}\n"));
+                .push(format!("node {name} {total_cpu} {cpu_used} {total_memory} {memory_used}\n"));
         }
     }
     lines.sort();
     lines
 }
 
-fn applied(manifest: &str) -> String {
+fn apply_step(manifest: &str) -> String {
     format!("apply(inline(r#\"{manifest}\"#))")
 }
 
-fn act(timeline: &mut Timeline, words: String, lang: Lang) -> Result<(), String> {
-    let (action, objects) = action_with_objects(&words, "", &embedded_assets::Shelf, lang)?;
-    timeline.act(UserAction { objects, ..UserAction::new(action, words) });
+fn execute_step(timeline: &mut Timeline, step: String, lang: Lang) -> Result<(), String> {
+    let (action, objects) =
+        action_with_objects(&step, "", &embedded_assets::EmbeddedSources, lang)?;
+    timeline.act(UserAction { objects, ..UserAction::new(action, step) });
     Ok(())
 }

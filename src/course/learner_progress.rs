@@ -1,5 +1,5 @@
-//! What the learner has done, as text: readable, mergeable, and unknown fields stay.
-//! A file of a later format version is refused.
+//! The learner's progress file. It is readable, mergeable and preserves unknown fields. Newer format versions
+//! are rejected.
 
 use std::fmt::Write as _;
 
@@ -11,9 +11,12 @@ use crate::scenario::source::{Place, SourceFile};
 use crate::scenario::syntax_tree::{Entry, Node, Value};
 use crate::texts::diagnostics::course as codes;
 
-use super::grading::{Verdict, Work};
-use super::learner_answers::Answer;
-use super::ron_loader::Reading;
+use super::grading::{GradeReport, Submission};
+use super::learner_answers::LearnerAnswer;
+use super::ron_loader::RonLoader;
+
+#[doc(hidden)]
+pub use crate::aliases::learner_progress::*;
 
 /// The version of the file.
 pub const VERSION: i128 = 1;
@@ -22,10 +25,10 @@ pub const VERSION: i128 = 1;
 pub(super) const FIELDS: [&str; 7] =
     ["state", "attempts", "hint", "first", "prediction", "seeds", "solved_by"];
 
-/// How far an exercise is.
+/// The completion state of an exercise.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
-pub enum State {
-    /// Not begun.
+pub enum ExerciseState {
+    /// Not started.
     #[default]
     New,
     /// Tried, not yet solved.
@@ -36,31 +39,32 @@ pub enum State {
     Skipped,
 }
 
-impl State {
-    const ALL: [State; 4] = [State::New, State::Tried, State::Done, State::Skipped];
+impl ExerciseState {
+    const ALL: [ExerciseState; 4] =
+        [ExerciseState::New, ExerciseState::Tried, ExerciseState::Done, ExerciseState::Skipped];
 
-    /// The word in the file.
+    /// The keyword used in the progress file.
     #[must_use]
     pub fn word(self) -> &'static str {
         match self {
-            State::New => "new",
-            State::Tried => "tried",
-            State::Done => "done",
-            State::Skipped => "skipped",
+            ExerciseState::New => "new",
+            ExerciseState::Tried => "tried",
+            ExerciseState::Done => "done",
+            ExerciseState::Skipped => "skipped",
         }
     }
 }
 
-/// What is known about one exercise.
+/// The progress on one exercise.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Record {
-    /// How far it is.
-    pub state: State,
-    /// How often a file was judged.
+pub struct ExerciseRecord {
+    /// The completion state.
+    pub state: ExerciseState,
+    /// The number of graded attempts.
     pub attempts: u64,
-    /// The rung of the hint that was shown last.
+    /// The last hint level shown.
     pub hint: u64,
-    /// The first whole prediction, by question: it is kept whatever is written later.
+    /// The first complete prediction, by question. Never overwritten.
     pub first: OrderedMap<String, String>,
     /// The last prediction, by question.
     pub prediction: OrderedMap<String, String>,
@@ -68,21 +72,20 @@ pub struct Record {
     pub seeds: u64,
     /// The fingerprint of the file that solved it.
     pub solved_by: String,
-    /// Fields of other versions, as they stood.
+    /// Unknown fields from other versions, preserved verbatim.
     pub rest: Vec<(String, String)>,
 }
 
-impl Record {
-    /// Takes from another record of the same exercise what this one lacks: how far it is, how much
-    /// was tried, how much help was taken. Nothing that is known is forgotten.
-    pub fn take_what_it_lacks(&mut self, other: Record) {
-        // Whoever tried may have skipped it later, or the other way round: what is known stands.
-        let far = |state: State| match state {
-            State::New => 0,
-            State::Tried | State::Skipped => 1,
-            State::Done => 2,
+impl ExerciseRecord {
+    /// Merges another record of the same exercise (state, attempts and hints) without losing progress.
+    pub fn take_what_it_lacks(&mut self, other: ExerciseRecord) {
+        // `Tried` and `Skipped` can occur in either order, so the existing state wins.
+        let rank = |state: ExerciseState| match state {
+            ExerciseState::New => 0,
+            ExerciseState::Tried | ExerciseState::Skipped => 1,
+            ExerciseState::Done => 2,
         };
-        if far(other.state) > far(self.state) {
+        if rank(other.state) > rank(self.state) {
             self.state = other.state;
             (self.seeds, self.solved_by) = (other.seeds, other.solved_by);
         }
@@ -94,90 +97,90 @@ impl Record {
         if self.first.is_empty() {
             self.first = other.first;
         }
-        take_rest(&mut self.rest, &other.rest);
+        merge_unknown_fields(&mut self.rest, &other.rest);
     }
 }
 
-/// The whole file.
+/// The contents of the progress file.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Progress {
-    /// By the ids of exercises.
-    pub exercises: OrderedMap<String, Record>,
-    /// Fields of other versions, as they stood.
+pub struct LearnerProgress {
+    /// The records, by exercise ID.
+    pub exercises: OrderedMap<String, ExerciseRecord>,
+    /// Unknown fields from other versions, preserved verbatim.
     pub rest: Vec<(String, String)>,
 }
 
-impl Progress {
-    /// The record of an exercise, begun if there is none.
-    pub fn of(&mut self, id: &str) -> &mut Record {
+impl LearnerProgress {
+    /// Returns the record of an exercise, creating it if needed.
+    pub fn of(&mut self, id: &str) -> &mut ExerciseRecord {
         self.exercises.entry(id.to_owned()).or_default()
     }
 
-    /// Takes what the known record of an exercise lacks; whether there was anything.
-    pub fn take_better(&mut self, id: &str, record: Record) -> bool {
-        let known = self.exercises.get(id).cloned().unwrap_or_default();
-        let mut better = known.clone();
-        better.take_what_it_lacks(record);
-        let changed = better != known;
+    /// Merges `record` into the stored record. Returns whether it changed.
+    pub fn take_better(&mut self, id: &str, record: ExerciseRecord) -> bool {
+        let existing = self.exercises.get(id).cloned().unwrap_or_default();
+        let mut merged = existing.clone();
+        merged.take_what_it_lacks(record);
+        let changed = merged != existing;
         if changed {
-            self.exercises.insert(id.to_owned(), better);
+            self.exercises.insert(id.to_owned(), merged);
         }
         changed
     }
 
-    /// Takes everything that this progress lacks of another.
     #[doc(hidden)]
-    pub fn take_all_better(&mut self, other: &Progress) {
+    pub fn merge(&mut self, other: &LearnerProgress) {
         for (id, record) in &other.exercises {
             self.take_better(id, record.clone());
         }
         self.take_rest(&other.rest);
     }
 
-    /// Takes fields of other versions, unless there is one of that name.
+    /// Adds the unknown fields that are not already present.
     pub fn take_rest(&mut self, rest: &[(String, String)]) {
-        take_rest(&mut self.rest, rest);
+        merge_unknown_fields(&mut self.rest, rest);
     }
 
-    /// One more save was judged: its prediction, and whether it counts as an attempt.
-    pub fn tried(&mut self, id: &str, work: &Work, verdict: &Verdict) {
+    /// Records a graded submission: stores its prediction and, if it is complete, counts the attempt.
+    pub fn tried(&mut self, id: &str, work: &Submission, verdict: &GradeReport) {
         let record = self.of(id);
-        if let Work::Answers(answers) = work {
-            let given = answers.iter().filter(|(_, one)| **one != Answer::Hole);
-            record.prediction = given.map(|(name, one)| (name.clone(), one.shown())).collect();
+        if let Submission::Answers(answers) = work {
+            let answered = answers.iter().filter(|(_, answer)| **answer != LearnerAnswer::Hole);
+            record.prediction =
+                answered.map(|(name, answer)| (name.clone(), answer.shown())).collect();
         }
-        // Who has not answered everything yet has not tried yet.
+        // An incomplete answer does not count as an attempt.
         if verdict.open.is_empty() {
             if record.first.is_empty() {
                 record.first = record.prediction.clone();
             }
             record.attempts += 1;
-            if record.state != State::Done {
-                record.state = State::Tried;
+            if record.state != ExerciseState::Done {
+                record.state = ExerciseState::Tried;
             }
         }
     }
 
-    /// Solved by this text, which so many further seeds passed.
+    /// Marks the exercise as solved by `text`, which passed `seeds` additional seeds.
     pub fn solved(&mut self, id: &str, text: &str, seeds: u64) {
         let record = self.of(id);
-        record.state = State::Done;
+        record.state = ExerciseState::Done;
         record.seeds = seeds;
         record.solved_by = fingerprint(text);
     }
 
-    /// One rung of the hint more, of so many; gives the rung.
-    pub fn next_hint(&mut self, id: &str, all: usize) -> usize {
+    /// Advances to the next hint level, up to `levels`, and returns it.
+    pub fn next_hint(&mut self, id: &str, levels: usize) -> usize {
         let record = self.of(id);
-        let rung = (usize::try_from(record.hint).unwrap_or(all) + 1).min(all);
-        record.hint = u64::try_from(rung).unwrap_or(0);
-        rung
+        let level = (usize::try_from(record.hint).unwrap_or(levels) + 1).min(levels);
+        record.hint = u64::try_from(level).unwrap_or(0);
+        level
     }
 
-    /// How far an exercise is.
+    /// The completion state of an exercise.
     #[must_use]
-    pub fn state(&self, id: &str) -> State {
-        self.exercises.get(id).map_or(State::New, |record| record.state)
+    pub fn state(&self, id: &str) -> ExerciseState {
+        self.exercises.get(id).map_or(ExerciseState::New, |record| record.state)
     }
 
     /// The text of the file.
@@ -194,8 +197,8 @@ impl Progress {
             let _ = writeln!(out, "            state: {},", record.state.word());
             let _ = writeln!(out, "            attempts: {},", record.attempts);
             let _ = writeln!(out, "            hint: {},", record.hint);
-            for (key, said) in [("first", &record.first), ("prediction", &record.prediction)] {
-                let pairs = said.iter();
+            for (key, answers) in [("first", &record.first), ("prediction", &record.prediction)] {
+                let pairs = answers.iter();
                 let pairs =
                     pairs.map(|(name, value)| format!("{}: {}", quoted(name), quoted(value)));
                 let pairs = pairs.collect::<Vec<String>>().join(", ");
@@ -217,67 +220,74 @@ pub(super) fn quoted(text: &str) -> String {
     format!("\"{}\"", text.replace('\\', "\\\\").replace('"', "\\\""))
 }
 
-/// Reads the file; what cannot be read is told, never guessed.
+/// Parses the progress file. Invalid content is reported as an error.
 #[must_use]
-pub fn parse(name: &str, text: &str) -> Loaded<Progress> {
-    let mut reading = Reading::default();
+pub fn parse(name: &str, text: &str) -> Loaded<LearnerProgress> {
+    let mut reading = RonLoader::default();
     let id = reading.add(name, text);
-    let tree = reading.tree(id);
+    let tree = reading.parse_tree(id);
     let file = reading.files.get(id).cloned();
     let progress = tree.zip(file).and_then(|(tree, file)| {
         if let Some(later) = LaterVersion::of_tree(&tree, VERSION) {
-            reading.found.push(later.error(&codes::PROGRESS_VERSION, id));
+            reading.diagnostics.push(later.error(&codes::PROGRESS_VERSION, id));
             return None;
         }
-        let known = whole(&tree, &file);
-        if known.is_none() {
-            let place = Place { file: id, span: tree.span };
-            reading.found.push(Diagnostic::error(&codes::BAD_PROGRESS, place).arg("file", name));
+        let parsed = parse_progress(&tree, &file);
+        if parsed.is_none() {
+            let location = Place { file: id, span: tree.span };
+            reading
+                .diagnostics
+                .push(Diagnostic::error(&codes::BAD_PROGRESS, location).arg("file", name));
         }
-        known
+        parsed
     });
-    reading.done(progress)
+    reading.finish(progress)
 }
 
-fn whole(tree: &Node, file: &SourceFile) -> Option<Progress> {
+fn parse_progress(tree: &Node, file: &SourceFile) -> Option<LearnerProgress> {
     if !matches!(tree.value, Value::Fields(..)) {
         return None;
     }
     tree.get("version").and_then(Node::int)?;
-    let mut progress = Progress::default();
+    let mut progress = LearnerProgress::default();
     for entry in tree.entries() {
         match entry.key.as_str() {
             "version" => {}
             "exercises" => {
-                for one in entry.value.entries() {
-                    progress.exercises.insert(one.key.clone(), record(&one.value, file)?);
+                for exercise in entry.value.entries() {
+                    progress
+                        .exercises
+                        .insert(exercise.key.clone(), parse_record(&exercise.value, file)?);
                 }
             }
-            other => progress.rest.push((other.to_owned(), kept(&entry.value, file))),
+            other => progress.rest.push((other.to_owned(), source_text(&entry.value, file))),
         }
     }
     Some(progress)
 }
 
-/// The text of a value, as it stands.
-pub(super) fn kept(node: &Node, file: &SourceFile) -> String {
+pub(super) fn source_text(node: &Node, file: &SourceFile) -> String {
     file.slice(node.span).to_owned()
 }
 
-fn record(node: &Node, file: &SourceFile) -> Option<Record> {
-    let mut record = Record::default();
-    node.entries().iter().try_for_each(|entry| field(&mut record, entry, file))?;
+fn parse_record(node: &Node, file: &SourceFile) -> Option<ExerciseRecord> {
+    let mut record = ExerciseRecord::default();
+    node.entries().iter().try_for_each(|entry| parse_field(&mut record, entry, file))?;
     Some(record)
 }
 
-/// Takes one field into a record; none when its value cannot be one.
-pub(super) fn field(record: &mut Record, entry: &Entry, file: &SourceFile) -> Option<()> {
+/// Parses one field into `record`. Returns `None` if the value is invalid.
+pub(super) fn parse_field(
+    record: &mut ExerciseRecord,
+    entry: &Entry,
+    file: &SourceFile,
+) -> Option<()> {
     let value = &entry.value;
     let number = || value.int().and_then(|number| u64::try_from(number).ok());
     match entry.key.as_str() {
         "state" => {
             let Value::Word(word) = &value.value else { return None };
-            record.state = State::ALL.into_iter().find(|state| state.word() == word)?;
+            record.state = ExerciseState::ALL.into_iter().find(|state| state.word() == word)?;
         }
         "attempts" => record.attempts = number()?,
         "hint" => record.hint = number()?,
@@ -289,21 +299,21 @@ pub(super) fn field(record: &mut Record, entry: &Entry, file: &SourceFile) -> Op
                 all.insert(pair.key.clone(), pair.value.text()?.to_owned());
             }
         }
-        other => record.rest.push((other.to_owned(), kept(value, file))),
+        other => record.rest.push((other.to_owned(), source_text(value, file))),
     }
     Some(())
 }
 
-/// The fingerprint of a text (FNV-1a), to know a solution again.
+/// The FNV-1a hash of a text, used to recognize a solution.
 #[must_use]
 pub fn fingerprint(text: &str) -> String {
     format!("{:016x}", fnv::hash_64(text))
 }
 
-fn take_rest(known: &mut Vec<(String, String)>, rest: &[(String, String)]) {
+fn merge_unknown_fields(existing: &mut Vec<(String, String)>, rest: &[(String, String)]) {
     for (key, value) in rest {
-        if known.iter().all(|(name, _)| name != key) {
-            known.push((key.clone(), value.clone()));
+        if existing.iter().all(|(name, _)| name != key) {
+            existing.push((key.clone(), value.clone()));
         }
     }
 }
@@ -313,10 +323,10 @@ mod tests {
     use super::*;
 
     #[test]
-    fn what_is_written_is_read_again_and_later_fields_stay() {
-        let mut progress = Progress::default();
+    fn round_trip_preserves_unknown_fields() {
+        let mut progress = LearnerProgress::default();
         let record = progress.of("14-a");
-        record.state = State::Done;
+        record.state = ExerciseState::Done;
         record.attempts = 3;
         record.prediction.insert("an".to_owned(), "tırnak \" ve \\".to_owned());
         let text = progress.to_text();
@@ -324,35 +334,46 @@ mod tests {
         let later = text
             .replace("hint: 0,", "hint: 0, mood: (good: [1, 2]),")
             .replace("version: 1,", "version: 1, school: \"ODTÜ\",");
-        let again = parse("p", &later).value.map(|one| one.to_text()).unwrap_or_default();
+        let again = parse("p", &later).value.map(|parsed| parsed.to_text()).unwrap_or_default();
         assert!(again.contains("mood: (good: [1, 2]),") && again.contains("school: \"ODTÜ\","));
     }
 
     #[test]
-    fn of_two_records_nothing_is_forgotten_and_what_is_known_stands() {
-        let of = |state, attempts, hint| Record { state, attempts, hint, ..Record::default() };
-        let mut progress = Progress::default();
-        assert!(!progress.take_better("a", Record::default()), "an empty record says nothing");
-        assert!(progress.take_better("a", of(State::Tried, 2, 4)));
-        assert!(!progress.take_better("a", of(State::Skipped, 0, 0)), "it was tried since");
-        let mut done = of(State::Done, 1, 0);
+    fn merging_records_loses_no_progress() {
+        let new_record = |state, attempts, hint| ExerciseRecord {
+            state,
+            attempts,
+            hint,
+            ..ExerciseRecord::default()
+        };
+        let mut progress = LearnerProgress::default();
+        assert!(
+            !progress.take_better("a", ExerciseRecord::default()),
+            "an empty record says nothing"
+        );
+        assert!(progress.take_better("a", new_record(ExerciseState::Tried, 2, 4)));
+        assert!(
+            !progress.take_better("a", new_record(ExerciseState::Skipped, 0, 0)),
+            "it was tried since"
+        );
+        let mut done = new_record(ExerciseState::Done, 1, 0);
         (done.seeds, done.solved_by) = (20, "abc".to_owned());
         done.rest.push(("mood".to_owned(), "good".to_owned()));
         assert!(progress.take_better("a", done.clone()));
         assert!(!progress.take_better("a", done), "twice is once");
         let record = progress.of("a").clone();
-        assert_eq!((record.state, record.attempts, record.hint), (State::Done, 2, 4));
+        assert_eq!((record.state, record.attempts, record.hint), (ExerciseState::Done, 2, 4));
         assert_eq!((record.seeds, record.solved_by.as_str(), record.rest.len()), (20, "abc", 1));
-        assert!(progress.take_better("a", of(State::Tried, 9, 0)));
+        assert!(progress.take_better("a", new_record(ExerciseState::Tried, 9, 0)));
         let record = progress.of("a");
-        assert_eq!((record.state, record.attempts, record.seeds), (State::Done, 9, 20));
-        *progress.of("b") = of(State::Skipped, 0, 0);
-        assert!(progress.take_better("b", of(State::Tried, 3, 0)));
-        assert_eq!((progress.state("b"), progress.of("b").attempts), (State::Skipped, 3));
+        assert_eq!((record.state, record.attempts, record.seeds), (ExerciseState::Done, 9, 20));
+        *progress.of("b") = new_record(ExerciseState::Skipped, 0, 0);
+        assert!(progress.take_better("b", new_record(ExerciseState::Tried, 3, 0)));
+        assert_eq!((progress.state("b"), progress.of("b").attempts), (ExerciseState::Skipped, 3));
     }
 
     #[test]
-    fn a_broken_file_is_told() {
+    fn malformed_file_reports_errors() {
         for text in
             ["", "(", "[1]", "(exercises: {})", "(version: 1, exercises: {\"a\": (state: x)})"]
         {

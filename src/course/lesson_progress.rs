@@ -1,4 +1,4 @@
-//! How far a learner is in the lessons: the place, the predictions and the quizzes.
+//! The learner's progress in the lessons: position, predictions and quizzes.
 //!
 //! It is a file of its own, because release 0.1.0 would take its records for damaged exercises when
 //! it repairs a progress file.
@@ -9,11 +9,11 @@ use crate::kernel::OrderedMap;
 use crate::scenario::syntax_tree::Node;
 
 use super::learner_progress::{VERSION, quoted};
-use super::ron_loader::Reading;
+use super::ron_loader::RonLoader;
 
-/// How a prediction or a question went, the best last.
+/// The result of a prediction or question, ordered from worst to best.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub enum Outcome {
+pub enum AnswerOutcome {
     /// A guess was made, and the chapter marks no option as right.
     Made,
     /// Wrong.
@@ -22,81 +22,82 @@ pub enum Outcome {
     Right,
 }
 
-impl Outcome {
+impl AnswerOutcome {
     /// The outcome of an answer.
     #[must_use]
-    pub fn of(is_right: bool) -> Outcome {
-        if is_right { Outcome::Right } else { Outcome::Wrong }
+    pub fn of(is_right: bool) -> AnswerOutcome {
+        if is_right { AnswerOutcome::Right } else { AnswerOutcome::Wrong }
     }
 
-    fn word(self) -> &'static str {
+    fn as_str(self) -> &'static str {
         match self {
-            Outcome::Made => "made",
-            Outcome::Wrong => "wrong",
-            Outcome::Right => "right",
+            AnswerOutcome::Made => "made",
+            AnswerOutcome::Wrong => "wrong",
+            AnswerOutcome::Right => "right",
         }
     }
 }
 
-/// What is known about one chapter.
+/// The progress in one chapter.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct ChapterRecord {
     /// The step at which the learner stopped, from 0.
     pub step: usize,
     /// The furthest step.
     pub reached: usize,
-    /// The learner came to the end of the text.
+    /// Whether the learner reached the end of the chapter.
     pub is_read: bool,
     /// The option that was last chosen in each prediction, from 0.
     pub guesses: OrderedMap<String, usize>,
-    /// How each prediction went the first time.
-    pub predictions: OrderedMap<String, Outcome>,
+    /// The result of the first attempt at each prediction.
+    pub predictions: OrderedMap<String, AnswerOutcome>,
     /// The best answer to each question of the quiz.
-    pub quiz: OrderedMap<String, Outcome>,
+    pub quiz: OrderedMap<String, AnswerOutcome>,
 }
 
 impl ChapterRecord {
     /// Records an answer of the quiz, unless an earlier one was better.
-    pub fn answered(&mut self, id: &str, outcome: Outcome) {
-        let best = self.quiz.get(id).map_or(outcome, |known| outcome.max(*known));
+    pub fn answered(&mut self, id: &str, outcome: AnswerOutcome) {
+        let best = self.quiz.get(id).map_or(outcome, |previous| outcome.max(*previous));
         self.quiz.insert(id.to_owned(), best);
     }
 }
 
-/// The whole file.
+/// The contents of the lesson progress file.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct LessonProgress {
     /// The chapter in which the learner stopped; empty before the first step.
     pub last: String,
-    /// By the ids of chapters.
+    /// The records, by chapter ID.
     pub chapters: OrderedMap<String, ChapterRecord>,
 }
 
 impl LessonProgress {
-    /// The record of a chapter, begun if there is none.
+    /// Returns the record of a chapter, creating it if needed.
     pub fn of(&mut self, id: &str) -> &mut ChapterRecord {
         self.chapters.entry(id.to_owned()).or_default()
     }
 
-    /// Takes in a later progress. Its place counts, and no result of either is lost.
+    /// Merges newer progress, using its position and keeping the results of both.
     pub fn take(&mut self, later: &LessonProgress) {
         if !later.last.is_empty() {
             self.last.clone_from(&later.last);
         }
         for (id, other) in &later.chapters {
-            let own = self.of(id);
+            let chapter = self.of(id);
             // Another program may have gone further in a chapter that `later` has left.
-            own.step = if *id == later.last { other.step } else { own.step.max(other.step) };
-            own.reached = own.reached.max(other.reached);
-            own.is_read |= other.is_read;
+            chapter.step =
+                if *id == later.last { other.step } else { chapter.step.max(other.step) };
+            chapter.reached = chapter.reached.max(other.reached);
+            chapter.is_read |= other.is_read;
             for (name, option) in &other.guesses {
-                own.guesses.insert(name.clone(), *option);
+                chapter.guesses.insert(name.clone(), *option);
             }
             for (name, outcome) in &other.predictions {
-                own.predictions.entry(name.clone()).or_insert(*outcome);
+                chapter.predictions.entry(name.clone()).or_insert(*outcome);
             }
             for (question, outcome) in &other.quiz {
-                own.answered(question, *outcome);
+                chapter.answered(question, *outcome);
             }
         }
     }
@@ -104,21 +105,30 @@ impl LessonProgress {
     /// The text of the file.
     #[must_use]
     pub fn to_text(&self) -> String {
-        fn map<T>(all: &OrderedMap<String, T>, value: impl Fn(&T) -> String) -> String {
-            let pairs = all.iter().map(|(key, own)| format!("{}: {}", quoted(key), value(own)));
+        fn format_map<T>(all: &OrderedMap<String, T>, value: impl Fn(&T) -> String) -> String {
+            let pairs = all.iter().map(|(key, entry)| format!("{}: {}", quoted(key), value(entry)));
             format!("{{{}}}", pairs.collect::<Vec<_>>().join(", "))
         }
-        let word = |outcome: &Outcome| quoted(outcome.word());
+        let word = |outcome: &AnswerOutcome| quoted(outcome.as_str());
         let last = quoted(&self.last);
         let mut out = format!("(\n    version: {VERSION},\n    last: {last},\n    chapters: {{\n");
-        for (id, own) in &self.chapters {
-            let (step, reached, read) = (own.step, own.reached, own.is_read);
+        for (id, chapter) in &self.chapters {
+            let (step, reached, read) = (chapter.step, chapter.reached, chapter.is_read);
             // Writing to a String cannot fail.
             let _ = writeln!(out, "        {}: (", quoted(id));
             let _ = writeln!(out, "            step: {step}, reached: {reached}, read: {read},");
-            let _ = writeln!(out, "            guesses: {},", map(&own.guesses, usize::to_string));
-            let _ = writeln!(out, "            predictions: {},", map(&own.predictions, word));
-            let _ = writeln!(out, "            quiz: {},\n        ),", map(&own.quiz, word));
+            let _ = writeln!(
+                out,
+                "            guesses: {},",
+                format_map(&chapter.guesses, usize::to_string)
+            );
+            let _ = writeln!(
+                out,
+                "            predictions: {},",
+                format_map(&chapter.predictions, word)
+            );
+            let _ =
+                writeln!(out, "            quiz: {},\n        ),", format_map(&chapter.quiz, word));
         }
         out + "    },\n)\n"
     }
@@ -126,16 +136,16 @@ impl LessonProgress {
     /// Reads the file; none if it is damaged or of another format version.
     #[must_use]
     pub fn parse(text: &str) -> Option<LessonProgress> {
-        let mut reading = Reading::default();
+        let mut reading = RonLoader::default();
         let file = reading.add("", text);
-        let tree = reading.tree(file).filter(|_| !reading.found.has_errors())?;
+        let tree = reading.parse_tree(file).filter(|_| !reading.diagnostics.has_errors())?;
         tree.get("version")?.int().filter(|version| *version == VERSION)?;
         let last = tree.get("last").and_then(Node::text).unwrap_or_default().to_owned();
-        Some(LessonProgress { last, chapters: entries(&tree, "chapters", record)? })
+        Some(LessonProgress { last, chapters: parse_map(&tree, "chapters", parse_record)? })
     }
 }
 
-fn entries<T>(
+fn parse_map<T>(
     node: &Node,
     key: &str,
     value: impl Fn(&Node) -> Option<T>,
@@ -144,18 +154,18 @@ fn entries<T>(
     all.map(|entry| Some((entry.key.clone(), value(&entry.value)?))).collect()
 }
 
-fn record(node: &Node) -> Option<ChapterRecord> {
+fn parse_record(node: &Node) -> Option<ChapterRecord> {
     let number = |node: &Node| usize::try_from(node.int()?).ok();
     let outcome = |node: &Node| {
-        let all = [Outcome::Made, Outcome::Wrong, Outcome::Right];
-        all.into_iter().find(|outcome| node.text() == Some(outcome.word()))
+        let all = [AnswerOutcome::Made, AnswerOutcome::Wrong, AnswerOutcome::Right];
+        all.into_iter().find(|outcome| node.text() == Some(outcome.as_str()))
     };
     Some(ChapterRecord {
         step: node.get("step").map_or(Some(0), number)?,
         reached: node.get("reached").map_or(Some(0), number)?,
         is_read: node.get("read").is_some_and(|read| read.json() == true),
-        guesses: entries(node, "guesses", number)?,
-        predictions: entries(node, "predictions", outcome)?,
-        quiz: entries(node, "quiz", outcome)?,
+        guesses: parse_map(node, "guesses", number)?,
+        predictions: parse_map(node, "predictions", outcome)?,
+        quiz: parse_map(node, "quiz", outcome)?,
     })
 }

@@ -23,11 +23,11 @@
 //! | `exercise_attempt` | one save: its verdict, and the runs to look at |
 //! | `learner_program` | a program of the learner's that takes part in a run |
 //! | `prediction_checks` | predictions beside outcomes |
-//! | `common_mistakes` | errors that many make |
-//! | `exercise_author_checks` `solution_variants` | what an author is told about an exercise; its near-misses |
-//! | `learner_progress` | what the learner has done, as text |
+//! | `common_mistakes` | detection of common mistakes |
+//! | `exercise_author_checks` `solution_variants` | exercise validation; near misses |
+//! | `learner_progress` | the learner's progress file |
 //! | `exercise_revision` | whether an exercise has changed since a learner began it |
-//! | `progress_recovery` | what can still be read of a progress file that is broken |
+//! | `progress_recovery` | recovery of a corrupt progress file |
 //!
 //! This module opens no file: the learner's texts come in through
 //! [`Sources`](crate::scenario::source::Sources).
@@ -85,7 +85,9 @@ pub mod topic_to_run_table;
 pub use crate::aliases::course::*;
 
 pub use chapter::{Chapter, chapter};
-pub use exercise_attempt::{Attempt, Stretch, attempt};
+pub use exercise_attempt::{ExerciseAttempt, GradedRun, attempt};
 pub use exercise_schema::{Exercise, exercise};
-pub use grading::{Line, Verdict, Work, judge, more_seeds, work};
-pub use learner_progress::{Progress, Record, State};
+pub use grading::{
+    CheckResult, GradeReport, Submission, grade_extra_seeds, grade_submission, load_submission,
+};
+pub use learner_progress::{ExerciseRecord, ExerciseState, LearnerProgress};

@@ -4,40 +4,40 @@ use pulldown_cmark::{Event, Options, Parser, Tag, TagEnd};
 
 /// One block of text.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Block {
+pub enum TextBlock {
     /// A heading and its level, from 1.
     Heading(u8, String),
     /// A paragraph.
     Text(String),
     /// An item of a list.
     Item(String),
-    /// A paragraph that is set apart.
+    /// A block quote.
     Quote(String),
-    /// Lines of code, as they are.
+    /// Verbatim lines of code.
     Code(Vec<String>),
     /// A row of a table.
     Row(Vec<String>),
-    /// An exercise is due here.
+    /// A reference to an exercise.
     Exercise(String),
-    /// A question is due here.
+    /// A reference to a quiz question.
     Quiz(String),
 }
 
 /// The blocks of a text with directives.
-pub(super) fn blocks(text: &str) -> Vec<Block> {
+pub(super) fn blocks(text: &str) -> Vec<TextBlock> {
     convert(text, "")
 }
 
-/// The same with inline code between backticks, for a renderer that sets it apart.
-pub(super) fn blocks_with_code(text: &str) -> Vec<Block> {
+/// Like `blocks`, but keeps the backticks around inline code so that a renderer can style it.
+pub(super) fn blocks_with_code(text: &str) -> Vec<TextBlock> {
     convert(text, "`")
 }
 
-fn convert(text: &str, code_mark: &'static str) -> Vec<Block> {
-    let markdown = |text: &str| markdown(text, code_mark);
+fn convert(text: &str, code_mark: &'static str) -> Vec<TextBlock> {
+    let markdown = |text: &str| parse_markdown(text, code_mark);
     let (mut blocks, mut rest) = (Vec::new(), String::new());
     for line in text.split_inclusive('\n') {
-        match due(line.trim()) {
+        match parse_task_directive(line.trim()) {
             Some(block) => {
                 blocks.extend(markdown(&without_directives(&std::mem::take(&mut rest))));
                 blocks.push(block);
@@ -49,18 +49,18 @@ fn convert(text: &str, code_mark: &'static str) -> Vec<Block> {
     blocks
 }
 
-/// A line that asks for an exercise or a question.
-fn due(line: &str) -> Option<Block> {
+/// Parses an exercise or quiz directive.
+fn parse_task_directive(line: &str) -> Option<TextBlock> {
     let inner = line.strip_prefix("{{#")?.strip_suffix("}}")?;
     let (word, id) = inner.split_once(' ')?;
     match word {
-        "alistirma" => Some(Block::Exercise(id.trim().to_owned())),
-        "sinama" => Some(Block::Quiz(id.trim().to_owned())),
+        "alistirma" => Some(TextBlock::Exercise(id.trim().to_owned())),
+        "sinama" => Some(TextBlock::Quiz(id.trim().to_owned())),
         _ => None,
     }
 }
 
-/// Directives for other readers go; the sentence between two of them stays, and a term stays.
+/// Strips directives, keeping the text between them and glossary terms.
 fn without_directives(text: &str) -> String {
     let (mut out, mut rest) = (String::with_capacity(text.len()), text);
     while let Some(open) = rest.find("{{") {
@@ -75,61 +75,60 @@ fn without_directives(text: &str) -> String {
             out.push_str(term.trim());
         }
         rest = &tail[close + 2..];
-        // A caption speaks of a figure that only the book's pages have.
+        // Drop captions, since figures appear only in the book.
         if tail.starts_with("#sekil ") {
-            rest = rest.split_once("{{/sekil}}").map_or(rest, |(_, behind)| behind);
+            rest = rest.split_once("{{/sekil}}").map_or(rest, |(_, after)| after);
         }
     }
     out.push_str(rest);
     out
 }
 
-/// What a paragraph is part of.
 #[derive(Clone, Copy, PartialEq, Eq)]
-enum Around {
+enum ParentBlock {
     Item,
     Quote,
 }
 
 #[derive(Default)]
-struct Builder {
-    blocks: Vec<Block>,
+struct BlockBuilder {
+    blocks: Vec<TextBlock>,
     text: String,
     row: Vec<String>,
-    around: Vec<Around>,
+    parents: Vec<ParentBlock>,
     code: bool,
     heading: Option<u8>,
-    /// What stands around inline code.
+    /// The delimiter around inline code.
     code_mark: &'static str,
 }
 
-fn markdown(text: &str, code_mark: &'static str) -> Vec<Block> {
-    let mut builder = Builder { code_mark, ..Builder::default() };
+fn parse_markdown(text: &str, code_mark: &'static str) -> Vec<TextBlock> {
+    let mut builder = BlockBuilder { code_mark, ..BlockBuilder::default() };
     for event in Parser::new_ext(text, Options::ENABLE_TABLES) {
-        builder.take(event);
+        builder.handle_event(event);
     }
     builder.flush();
     builder.blocks
 }
 
-impl Builder {
+impl BlockBuilder {
     #[expect(
         clippy::wildcard_enum_match_arm,
         reason = "the library's forms that a lesson does not use are read as their text"
     )]
-    fn take(&mut self, event: Event<'_>) {
+    fn handle_event(&mut self, event: Event<'_>) {
         match event {
             Event::Text(text) => self.text.push_str(&text),
             Event::Code(text) => self.text.extend([self.code_mark, &text, self.code_mark]),
             Event::SoftBreak | Event::HardBreak => self.text.push(' '),
-            Event::Start(tag) => self.begin(tag),
-            Event::End(tag) => self.end(tag),
+            Event::Start(tag) => self.start_tag(tag),
+            Event::End(tag) => self.end_tag(tag),
             _ => {}
         }
     }
 
     #[expect(clippy::wildcard_enum_match_arm, reason = "as above")]
-    fn begin(&mut self, tag: Tag<'_>) {
+    fn start_tag(&mut self, tag: Tag<'_>) {
         match tag {
             Tag::Heading { level, .. } => {
                 self.flush();
@@ -137,11 +136,11 @@ impl Builder {
             }
             Tag::Item => {
                 self.flush();
-                self.around.push(Around::Item);
+                self.parents.push(ParentBlock::Item);
             }
             Tag::BlockQuote(_) => {
                 self.flush();
-                self.around.push(Around::Quote);
+                self.parents.push(ParentBlock::Quote);
             }
             Tag::CodeBlock(_) => {
                 self.flush();
@@ -153,38 +152,38 @@ impl Builder {
     }
 
     #[expect(clippy::wildcard_enum_match_arm, reason = "as above")]
-    fn end(&mut self, tag: TagEnd) {
+    fn end_tag(&mut self, tag: TagEnd) {
         match tag {
             TagEnd::Heading(_) | TagEnd::Paragraph | TagEnd::CodeBlock => self.flush(),
             TagEnd::Item | TagEnd::BlockQuote(_) => {
                 self.flush();
-                self.around.pop();
+                self.parents.pop();
             }
             TagEnd::TableCell => self.row.push(std::mem::take(&mut self.text)),
             TagEnd::TableRow | TagEnd::TableHead => {
-                self.blocks.push(Block::Row(std::mem::take(&mut self.row)));
+                self.blocks.push(TextBlock::Row(std::mem::take(&mut self.row)));
             }
             _ => {}
         }
     }
 
-    /// The text so far becomes a block.
+    /// Turns the pending text into a block.
     fn flush(&mut self) {
         let text = std::mem::take(&mut self.text);
         let (heading, code) = (self.heading.take(), std::mem::take(&mut self.code));
         if code {
-            self.blocks.push(Block::Code(text.lines().map(str::to_owned).collect()));
+            self.blocks.push(TextBlock::Code(text.lines().map(str::to_owned).collect()));
             return;
         }
         let text = text.trim().to_owned();
         if text.is_empty() {
             return;
         }
-        self.blocks.push(match (heading, self.around.last()) {
-            (Some(level), _) => Block::Heading(level, text),
-            (None, Some(Around::Item)) => Block::Item(text),
-            (None, Some(Around::Quote)) => Block::Quote(text),
-            (None, None) => Block::Text(text),
+        self.blocks.push(match (heading, self.parents.last()) {
+            (Some(level), _) => TextBlock::Heading(level, text),
+            (None, Some(ParentBlock::Item)) => TextBlock::Item(text),
+            (None, Some(ParentBlock::Quote)) => TextBlock::Quote(text),
+            (None, None) => TextBlock::Text(text),
         });
     }
 }

@@ -1,4 +1,4 @@
-//! Objects as lists of the fields that a person decides, and the patterns that select among them.
+//! Flattens objects into their user-managed fields and matches them against patterns.
 
 use serde_json::Value;
 
@@ -6,11 +6,11 @@ use crate::api::{Kind, Object, ObjectKey};
 use crate::kernel::OrderedMap;
 
 /// Kinds that only the control plane writes.
-const GENERATED: [&str; 3] = ["Event", "Lease", "Endpoints"];
+const GENERATED_KINDS: [&str; 3] = ["Event", "Lease", "Endpoints"];
 /// Kinds that a controller writes, where they have an owner.
-const OWNED: [&str; 5] = ["Pod", "ReplicaSet", "Job", "ControllerRevision", "EndpointSlice"];
-/// Fields that the API server, a controller or kubectl keeps for itself.
-const BOOKKEEPING: [&str; 12] = [
+const OWNED_KINDS: [&str; 5] = ["Pod", "ReplicaSet", "Job", "ControllerRevision", "EndpointSlice"];
+/// Fields managed by the API server, a controller or kubectl.
+const IGNORED_FIELDS: [&str; 12] = [
     "status",
     "metadata.uid",
     "metadata.resourceVersion",
@@ -26,48 +26,53 @@ const BOOKKEEPING: [&str; 12] = [
 ];
 
 /// The keys and list indexes that lead to a field.
-pub(super) type Path = Vec<String>;
+pub(super) type PathSegments = Vec<String>;
 
 /// An object and its fields.
 #[derive(Clone, Debug, PartialEq)]
-pub(super) struct Fields {
+pub(super) struct ObjectFields {
     pub(super) kind: Kind,
     pub(super) key: ObjectKey,
-    pub(super) values: OrderedMap<Path, Value>,
+    pub(super) values: OrderedMap<PathSegments, Value>,
 }
 
-/// The objects that people write. Of two with one name the later counts.
-pub(super) fn of_all<'o>(objects: impl Iterator<Item = &'o Object>) -> Vec<Fields> {
-    let is_written = |object: &&Object| {
+/// Flattens the user-managed objects. The last object with a given name wins.
+pub(super) fn flatten_user_objects<'o>(
+    objects: impl Iterator<Item = &'o Object>,
+) -> Vec<ObjectFields> {
+    let is_user_managed = |object: &&Object| {
         let (kind, is_owned) = (object.kind().name(), !object.meta().owner_references.is_empty());
-        !(GENERATED.contains(&kind) || is_owned && OWNED.contains(&kind))
+        !(GENERATED_KINDS.contains(&kind) || is_owned && OWNED_KINDS.contains(&kind))
     };
     let mut all = OrderedMap::new();
-    for object in objects.filter(is_written) {
-        all.insert((object.kind(), object.key()), Fields::of(object));
+    for object in objects.filter(is_user_managed) {
+        all.insert((object.kind(), object.key()), ObjectFields::from_object(object));
     }
     all.into_values().collect()
 }
 
-impl Fields {
-    pub(super) fn of(object: &Object) -> Fields {
-        let ignored: Vec<Path> = BOOKKEEPING.into_iter().map(path).collect();
-        let (mut values, mut open) = (OrderedMap::new(), vec![(Path::new(), object.to_json())]);
-        while let Some((at, value)) = open.pop() {
-            // A Service that is made anew gets another address.
+impl ObjectFields {
+    pub(super) fn from_object(object: &Object) -> ObjectFields {
+        let ignored: Vec<PathSegments> = IGNORED_FIELDS.into_iter().map(parse_path).collect();
+        let (mut values, mut stack) =
+            (OrderedMap::new(), vec![(PathSegments::new(), object.to_json())]);
+        while let Some((at, value)) = stack.pop() {
+            // A recreated Service gets a new cluster IP.
             let is_address = at == ["spec", "clusterIP"] && value != "None";
-            let is_empty_map = at.last().is_some_and(|it| it == "annotations" || it == "labels");
+            let is_empty_map = at.last().is_some_and(|key| key == "annotations" || key == "labels");
             if ignored.contains(&at) || is_address {
                 continue;
             }
-            let below = |step: String| [at.as_slice(), &[step]].concat();
+            let child_path = |step: String| [at.as_slice(), &[step]].concat();
             match value {
                 Value::Object(map) if !map.is_empty() || is_empty_map => {
-                    open.extend(map.into_iter().map(|(key, value)| (below(key), value)));
+                    stack.extend(map.into_iter().map(|(key, value)| (child_path(key), value)));
                 }
                 Value::Array(list) => {
-                    open.extend(
-                        list.into_iter().enumerate().map(|(n, it)| (below(n.to_string()), it)),
+                    stack.extend(
+                        list.into_iter()
+                            .enumerate()
+                            .map(|(n, value)| (child_path(n.to_string()), value)),
                     );
                 }
                 Value::Null => {}
@@ -76,7 +81,7 @@ impl Fields {
                 }
             }
         }
-        Fields { kind: object.kind(), key: object.key(), values }
+        ObjectFields { kind: object.kind(), key: object.key(), values }
     }
 
     /// `deployment/web`, `role/shop/reader`.
@@ -85,37 +90,38 @@ impl Fields {
     }
 
     /// Whether a pattern selects it: `*`, `deployment/web`, `role/shop/*`, or `role/*` in any namespace.
-    pub(super) fn is(&self, pattern: &str) -> bool {
+    pub(super) fn matches(&self, pattern: &str) -> bool {
         let fits = |pattern: &str, name: &str| {
-            pattern.strip_suffix('*').map_or(pattern == name, |lead| name.starts_with(lead))
+            pattern.strip_suffix('*').map_or(pattern == name, |prefix| name.starts_with(prefix))
         };
         let (kind, rest) = pattern.split_once('/').unwrap_or((pattern, "*"));
-        let usual = if rest == "*" || !self.kind.is_namespaced() { "*" } else { "default" };
-        let (namespace, name) = rest.split_once('/').unwrap_or((usual, rest));
+        let default_namespace =
+            if rest == "*" || !self.kind.is_namespaced() { "*" } else { "default" };
+        let (namespace, name) = rest.split_once('/').unwrap_or((default_namespace, rest));
         let is_kind = kind == "*"
             || kind.eq_ignore_ascii_case(self.kind.name())
             || kind.parse::<Kind>().is_ok_and(|kind| kind == self.kind);
         is_kind && fits(namespace, &self.key.namespace) && fits(name, &self.key.name)
     }
 
-    /// Whether a field lies at or below a written path. `pod` leads to the pod's spec in any workload.
-    pub(super) fn is_under(&self, field: &Path, written: &str) -> bool {
-        let mut wanted = path(written);
-        if wanted.first().is_some_and(|first| first == "pod") {
+    /// Whether `field` is at or below the given path. The prefix `pod` means the pod spec of any workload.
+    pub(super) fn is_under(&self, field: &PathSegments, path_text: &str) -> bool {
+        let mut prefix = parse_path(path_text);
+        if prefix.first().is_some_and(|first| first == "pod") {
             let spec = match self.kind.name() {
                 "Pod" => "spec",
                 "CronJob" => "spec.jobTemplate.spec.template.spec",
                 _ => "spec.template.spec",
             };
-            wanted.splice(..1, path(spec));
+            prefix.splice(..1, parse_path(spec));
         }
-        wanted.len() <= field.len() && wanted.iter().zip(field).all(|(a, b)| a == "*" || a == b)
+        prefix.len() <= field.len() && prefix.iter().zip(field).all(|(a, b)| a == "*" || a == b)
     }
 }
 
-/// The steps of `a.b[0].c['d.e/f']`.
-fn path(text: &str) -> Path {
-    let mut steps = Path::new();
+/// Splits a path such as `a.b[0].c['d.e/f']` into segments.
+fn parse_path(text: &str) -> PathSegments {
+    let mut steps = PathSegments::new();
     for (number, part) in text.split(['[', ']']).enumerate() {
         if number % 2 == 1 {
             steps.push(part.trim_matches(['\'', '"']).to_owned());
@@ -126,8 +132,7 @@ fn path(text: &str) -> Path {
     steps
 }
 
-/// A path as people write it.
-pub(super) fn shown(path: &Path) -> String {
+pub(super) fn format_path(path: &PathSegments) -> String {
     let is_bracketed = |step: &str| step.contains('.') || step.parse::<usize>().is_ok();
     let step =
         |step: &String| if is_bracketed(step) { format!("[{step}]") } else { format!(".{step}") };

@@ -7,56 +7,58 @@ use crate::lab::{Run, holds};
 use crate::scenario::expect::predicate::Predicate;
 use crate::texts::{Key as _, Lang};
 
-use super::access_rules::{May, MayOnly};
-use super::grading_texts::Grading;
-use super::object_fields::{Fields, Path, shown};
+use super::access_rules::{AllowedPermissions, RequiredPermissions};
+use super::grading_texts::GradingMessage;
+use super::object_fields::{ObjectFields, PathSegments, format_path};
 
 /// A rule that a solution must meet.
 #[derive(Clone, Debug, PartialEq, Deserialize)]
 #[non_exhaustive]
 pub struct RuleLine {
-    /// Its name, among those of the checks.
+    /// The rule name, in the same namespace as check names.
     pub name: String,
-    /// What must hold.
-    pub that: Rule,
-    /// Its sentence.
+    /// The condition to check.
+    pub that: ObjectRule,
+    /// The description shown to the learner.
     pub note: String,
 }
 
-/// A statement about the learner's objects, compared with those of the start.
+/// A condition on the learner's objects, relative to the starter objects.
 #[derive(Clone, Debug, PartialEq, Deserialize)]
 #[serde(rename_all = "snake_case")]
 #[non_exhaustive]
-pub enum Rule {
+#[serde(rename = "Rule")]
+pub enum ObjectRule {
     /// The objects still exist, and these fields are as they were; without paths, all fields.
-    Same(Selection),
+    Same(FieldSelection),
     /// The objects still exist, and only these fields may differ.
-    Only(Selection),
+    Only(FieldSelection),
     /// No object outside `kube-system` has any of these fields; without paths, there is no such object.
-    Absent(Selection),
+    Absent(FieldSelection),
     /// Some object has the field, with this value.
-    Has(Has),
-    /// Every new object fits one of these patterns.
+    Has(FieldRequirement),
+    /// Every new object matches one of these patterns.
     AddsOnly(Vec<String>),
-    /// Every object that was changed or deleted fits one of these patterns.
+    /// Every changed or deleted object matches one of these patterns.
     ChangesOnly(Vec<String>),
-    /// A user may do at least this.
-    May(May),
-    /// A user may do at most this.
-    MayOnly(MayOnly),
-    /// A predicate holds at the end of the plain run.
+    /// A user has at least these permissions.
+    May(RequiredPermissions),
+    /// A user has at most these permissions.
+    MayOnly(AllowedPermissions),
+    /// A predicate holds at the end of the base run.
     Holds(Predicate),
-    /// All of them.
-    All(Vec<Rule>),
-    /// At least one.
-    Any(Vec<Rule>),
-    /// The opposite.
-    Not(Box<Rule>),
+    /// All rules hold.
+    All(Vec<ObjectRule>),
+    /// At least one rule holds.
+    Any(Vec<ObjectRule>),
+    /// The rule does not hold.
+    Not(Box<ObjectRule>),
 }
 
 /// Fields of objects.
 #[derive(Clone, Debug, PartialEq, Deserialize)]
-pub struct Selection {
+#[serde(rename = "Selection")]
+pub struct FieldSelection {
     of: String,
     #[serde(default)]
     paths: Vec<String>,
@@ -64,7 +66,8 @@ pub struct Selection {
 
 /// A field with a value.
 #[derive(Clone, Debug, PartialEq, Deserialize)]
-pub struct Has {
+#[serde(rename = "Has")]
+pub struct FieldRequirement {
     of: String,
     #[serde(default)]
     path: String,
@@ -76,143 +79,162 @@ pub struct Has {
     at_most: Option<Value>,
 }
 
-/// What rules are held against.
+/// The state against which rules are evaluated.
 #[derive(Debug)]
 pub(super) struct Evidence {
     /// The objects of the start, or of the cluster when the incident opened.
-    pub(super) before: Vec<Fields>,
+    pub(super) before: Vec<ObjectFields>,
     /// The learner's objects, or those of the cluster at the end.
-    pub(super) after: Vec<Fields>,
-    /// The plain run, at its end.
+    pub(super) after: Vec<ObjectFields>,
+    /// The finished base run.
     pub(super) run: Run,
 }
 
-impl Rule {
-    /// Whether it cannot hold unless a `may_only` about this user does.
-    pub(super) fn bounds(&self, user: &str) -> bool {
-        matches!(self, Rule::MayOnly(it) if it.user == user)
-            || matches!(self, Rule::All(rules) if rules.iter().any(|it| it.bounds(user)))
+impl ObjectRule {
+    /// Whether the rule requires a `may_only` rule for `user` to hold.
+    pub(super) fn limits_permissions_of(&self, user: &str) -> bool {
+        matches!(self, ObjectRule::MayOnly(rule) if rule.user == user)
+            || matches!(self, ObjectRule::All(rules) if rules.iter().any(|rule| rule.limits_permissions_of(user)))
     }
 
-    /// What stands against it, as a sentence that may be empty; none if it holds.
-    pub(super) fn objection(&self, evidence: &Evidence, lang: Lang) -> Option<String> {
+    /// Describes the violation (possibly as an empty string), or returns `None` if the rule holds.
+    pub(super) fn violation(&self, evidence: &Evidence, lang: Lang) -> Option<String> {
         let Evidence { before, after, run } = evidence;
-        let fits = |object: &Fields, patterns: &[String]| patterns.iter().any(|it| object.is(it));
+        let fits = |object: &ObjectFields, patterns: &[String]| {
+            patterns.iter().any(|pattern| object.matches(pattern))
+        };
         match self {
-            Rule::Same(it) => it.changed(evidence, true, lang),
-            Rule::Only(it) => it.changed(evidence, it.paths.is_empty(), lang),
-            Rule::Absent(it) => it.present(after, lang),
-            Rule::Has(it) => it.lacking(after, lang),
-            Rule::AddsOnly(patterns) => {
-                let new =
-                    after.iter().find(|it| !fits(it, patterns) && namesake(it, before).is_none());
-                Some(Grading::Added.fill(lang, &[("object", new?.name())]))
+            ObjectRule::Same(rule) => rule.find_change(evidence, true, lang),
+            ObjectRule::Only(rule) => rule.find_change(evidence, rule.paths.is_empty(), lang),
+            ObjectRule::Absent(rule) => rule.find_present(after, lang),
+            ObjectRule::Has(rule) => rule.violation(after, lang),
+            ObjectRule::AddsOnly(patterns) => {
+                let new = after.iter().find(|object| {
+                    !fits(object, patterns) && find_same_object(object, before).is_none()
+                });
+                Some(GradingMessage::Added.fill(lang, &[("object", new?.name())]))
             }
-            Rule::ChangesOnly(patterns) => {
-                let mut kept = before.iter().filter(|it| !fits(it, patterns));
-                kept.find_map(|old| difference(old, after, &|_| true, lang))
+            ObjectRule::ChangesOnly(patterns) => {
+                let mut protected = before.iter().filter(|object| !fits(object, patterns));
+                protected.find_map(|old| first_difference(old, after, &|_| true, lang))
             }
-            Rule::May(it) => it.objection(&run.seen()?.model, lang),
-            Rule::MayOnly(it) => it.objection(&run.seen()?.model, lang),
-            Rule::Holds(predicate) => {
-                let (held, seen) = holds(predicate, run.seen()?);
-                (!held).then(|| crate::narration::observed_values::sentence(&seen, lang))
+            ObjectRule::May(rule) => rule.find_violation(&run.seen()?.model, lang),
+            ObjectRule::MayOnly(rule) => rule.find_violation(&run.seen()?.model, lang),
+            ObjectRule::Holds(predicate) => {
+                let (held, observed) = holds(predicate, run.seen()?);
+                (!held).then(|| crate::narration::observed_values::sentence(&observed, lang))
             }
-            Rule::All(rules) => rules.iter().find_map(|rule| rule.objection(evidence, lang)),
-            Rule::Any(rules) => {
+            ObjectRule::All(rules) => rules.iter().find_map(|rule| rule.violation(evidence, lang)),
+            ObjectRule::Any(rules) => {
                 let all: Option<Vec<String>> =
-                    rules.iter().map(|it| it.objection(evidence, lang)).collect();
+                    rules.iter().map(|rule| rule.violation(evidence, lang)).collect();
                 Some(all?.into_iter().next().unwrap_or_default())
             }
-            Rule::Not(rule) => rule.objection(evidence, lang).is_none().then(String::new),
+            ObjectRule::Not(rule) => rule.violation(evidence, lang).is_none().then(String::new),
         }
     }
 }
 
-fn namesake<'f>(object: &Fields, among: &'f [Fields]) -> Option<&'f Fields> {
-    among.iter().find(|it| it.kind == object.kind && it.key == object.key)
+fn find_same_object<'f>(
+    object: &ObjectFields,
+    objects: &'f [ObjectFields],
+) -> Option<&'f ObjectFields> {
+    objects.iter().find(|other| other.kind == object.kind && other.key == object.key)
 }
 
-/// The first field that counts and differs between an object and its namesake.
-pub(super) fn difference(
-    old: &Fields,
-    after: &[Fields],
-    counts: &dyn Fn(&Path) -> bool,
+/// Describes the first relevant field that differs between `old` and the same object in `after`.
+pub(super) fn first_difference(
+    old: &ObjectFields,
+    after: &[ObjectFields],
+    is_relevant: &dyn Fn(&PathSegments) -> bool,
     lang: Lang,
 ) -> Option<String> {
-    let Some(new) = namesake(old, after) else {
-        return Some(Grading::Missing.fill(lang, &[("object", old.name())]));
+    let Some(new) = find_same_object(old, after) else {
+        return Some(GradingMessage::Missing.fill(lang, &[("object", old.name())]));
     };
     let mut paths = old.values.keys().chain(new.values.keys());
-    let path = paths.find(|path| old.values.get(*path) != new.values.get(*path) && counts(path))?;
-    let value = |of: &Fields| {
-        of.values.get(path).map_or_else(|| Grading::Unset.text(lang).to_owned(), Value::to_string)
+    let path =
+        paths.find(|path| old.values.get(*path) != new.values.get(*path) && is_relevant(path))?;
+    let value = |object: &ObjectFields| {
+        object
+            .values
+            .get(path)
+            .map_or_else(|| GradingMessage::Unset.text(lang).to_owned(), Value::to_string)
     };
     let args = [
         ("object", old.name()),
-        ("path", shown(path)),
+        ("path", format_path(path)),
         ("before", value(old)),
         ("after", value(new)),
     ];
-    Some(Grading::Differs.fill(lang, &args))
+    Some(GradingMessage::Differs.fill(lang, &args))
 }
 
-impl Selection {
-    fn names(&self, object: &Fields, field: &Path) -> bool {
+impl FieldSelection {
+    fn selects_field(&self, object: &ObjectFields, field: &PathSegments) -> bool {
         self.paths.is_empty() || self.paths.iter().any(|path| object.is_under(field, path))
     }
 
-    /// A difference in the named fields, or else in the others.
-    fn changed(&self, evidence: &Evidence, in_named: bool, lang: Lang) -> Option<String> {
-        let mut chosen = evidence.before.iter().filter(|it| it.is(&self.of)).peekable();
+    /// Finds a change in the selected fields if `in_named`, otherwise in the remaining fields.
+    fn find_change(&self, evidence: &Evidence, in_named: bool, lang: Lang) -> Option<String> {
+        let mut selected =
+            evidence.before.iter().filter(|object| object.matches(&self.of)).peekable();
         // A misspelt name must not make a rule that always holds.
-        if chosen.peek().is_none() {
-            return Some(Grading::Missing.fill(lang, &[("object", &self.of)]));
+        if selected.peek().is_none() {
+            return Some(GradingMessage::Missing.fill(lang, &[("object", &self.of)]));
         }
-        chosen.find_map(|old| {
-            difference(old, &evidence.after, &|field| self.names(old, field) == in_named, lang)
+        selected.find_map(|old| {
+            first_difference(
+                old,
+                &evidence.after,
+                &|field| self.selects_field(old, field) == in_named,
+                lang,
+            )
         })
     }
 
-    fn present(&self, objects: &[Fields], lang: Lang) -> Option<String> {
-        let mut chosen =
-            objects.iter().filter(|it| it.is(&self.of) && it.key.namespace != "kube-system");
-        chosen.find_map(|object| {
-            let field = object.values.keys().find(|field| self.names(object, field))?;
-            let key = if self.paths.is_empty() { Grading::Added } else { Grading::Present };
-            Some(key.fill(lang, &[("object", object.name()), ("path", shown(field))]))
+    fn find_present(&self, objects: &[ObjectFields], lang: Lang) -> Option<String> {
+        let mut selected = objects
+            .iter()
+            .filter(|object| object.matches(&self.of) && object.key.namespace != "kube-system");
+        selected.find_map(|object| {
+            let field = object.values.keys().find(|field| self.selects_field(object, field))?;
+            let key =
+                if self.paths.is_empty() { GradingMessage::Added } else { GradingMessage::Present };
+            Some(key.fill(lang, &[("object", object.name()), ("path", format_path(field))]))
         })
     }
 }
 
-impl Has {
-    fn lacking(&self, objects: &[Fields], lang: Lang) -> Option<String> {
+impl FieldRequirement {
+    fn violation(&self, objects: &[ObjectFields], lang: Lang) -> Option<String> {
         let is_at_most = |low: &Value, high: &Value| {
-            amount(low).zip(amount(high)).is_some_and(|(low, high)| low <= high)
+            parse_quantity(low).zip(parse_quantity(high)).is_some_and(|(low, high)| low <= high)
         };
         let fits = |value: &Value| {
-            self.is.as_ref().is_none_or(|is| is == value)
-                && self.at_least.as_ref().is_none_or(|least| is_at_most(least, value))
-                && self.at_most.as_ref().is_none_or(|most| is_at_most(value, most))
+            self.is.as_ref().is_none_or(|expected| expected == value)
+                && self.at_least.as_ref().is_none_or(|min| is_at_most(min, value))
+                && self.at_most.as_ref().is_none_or(|max| is_at_most(value, max))
         };
-        let has = |object: &&Fields| {
+        let has = |object: &&ObjectFields| {
             object
                 .values
                 .iter()
                 .any(|(field, value)| object.is_under(field, &self.path) && fits(value))
         };
-        let chosen: Vec<&Fields> = objects.iter().filter(|it| it.is(&self.of)).collect();
-        let (key, object) = match chosen.first() {
-            Some(first) => (Grading::Lacks, first.name()),
-            None => (Grading::Missing, self.of.clone()),
+        let selected: Vec<&ObjectFields> =
+            objects.iter().filter(|object| object.matches(&self.of)).collect();
+        let (key, object) = match selected.first() {
+            Some(first) => (GradingMessage::WrongValue, first.name()),
+            None => (GradingMessage::Missing, self.of.clone()),
         };
         let args = [("object", object), ("path", self.path.clone())];
-        (!chosen.iter().any(has)).then(|| key.fill(lang, &args))
+        (!selected.iter().any(has)).then(|| key.fill(lang, &args))
     }
 }
 
 /// A number, or a quantity such as `250m` or `1Gi`.
-fn amount(value: &Value) -> Option<f64> {
+fn parse_quantity(value: &Value) -> Option<f64> {
     const KI: f64 = 1024.0;
     const UNITS: [(&str, f64); 10] = [
         ("", 1.0),

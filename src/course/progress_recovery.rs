@@ -1,42 +1,46 @@
 //! Recovers the readable records of a corrupt progress file.
 //!
-//! One slip in a file makes the whole of it unreadable, since nothing is guessed when it is read.
-//! Here every record is looked for by its heading, `"14-b-alarmi-kisalt": (`, and read up to the
-//! next one by itself: a bracket that is missing in one record takes no other with it, and a file
-//! that was cut off, or has a stranger's lines in it, gives what it still holds.
+//! The normal parser rejects the whole file on any error. Recovery finds each record by its header, such as
+//! `"14-b-alarmi-kisalt": (`, and parses it separately, so a missing bracket, truncation or stray lines
+//! affect no other record.
 
 use crate::scenario::format_version::LaterVersion;
 
-use super::learner_progress::{FIELDS, Progress, Record, VERSION, field, kept, parse};
-use super::ron_loader::Reading;
+use super::learner_progress::{
+    ExerciseRecord, FIELDS, LearnerProgress, VERSION, parse, parse_field, source_text,
+};
+use super::ron_loader::RonLoader;
 
-/// What was found in a text.
+#[doc(hidden)]
+pub use crate::aliases::progress_recovery::*;
+
+/// The result of recovering a progress file.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Salvage {
-    /// The records that can be read, the better one of two with the same id.
-    pub progress: Progress,
-    /// The ids of records that are there and cannot be read.
+pub struct RecoveredProgress {
+    /// The readable records, with duplicates merged.
+    pub progress: LearnerProgress,
+    /// The IDs of the unreadable records.
     pub lost: Vec<String>,
 }
 
-/// Reads what can be read. The bytes may be anything; a later format version gives nothing.
+/// Recovers records from arbitrary bytes. A newer format version yields no records.
 #[must_use]
-pub fn salvage(name: &str, bytes: &[u8]) -> Salvage {
+pub fn recover(name: &str, bytes: &[u8]) -> RecoveredProgress {
     let text = String::from_utf8_lossy(bytes);
     if LaterVersion::of_text(&text, VERSION).is_some() {
-        return Salvage::default();
+        return RecoveredProgress::default();
     }
-    let whole = parse(name, &text).value;
-    // A letter that was replaced may stand in an id; such a text is not whole.
-    if let Some(progress) = whole.filter(|_| !text.contains(char::REPLACEMENT_CHARACTER)) {
-        return Salvage { progress, lost: Vec::new() };
+    let parsed = parse(name, &text).value;
+    // A replacement character may be inside an ID, so treat such a file as corrupt.
+    if let Some(progress) = parsed.filter(|_| !text.contains(char::REPLACEMENT_CHARACTER)) {
+        return RecoveredProgress { progress, lost: Vec::new() };
     }
-    let mut found = Salvage::default();
-    found.progress.rest = rest(&text);
-    let headings = headings(&text);
+    let mut found = RecoveredProgress::default();
+    found.progress.rest = recover_unknown_fields(&text);
+    let headings = find_headers(&text);
     for (number, heading) in headings.iter().enumerate() {
         let end = headings.get(number + 1).map_or(text.len(), |next| next.start);
-        match record(&text[heading.value..end]) {
+        match recover_record(&text[heading.value..end]) {
             Some(record) => {
                 found.progress.take_better(heading.id, record);
             }
@@ -49,103 +53,102 @@ pub fn salvage(name: &str, bytes: &[u8]) -> Salvage {
     found
 }
 
-/// The beginning of a record.
-struct Heading<'t> {
+struct RecordHeader<'t> {
     id: &'t str,
-    /// The byte of its first quote.
+    /// The offset of the opening quote.
     start: usize,
-    /// The byte of the bracket that opens the record.
+    /// The offset of the opening parenthesis.
     value: usize,
 }
 
-/// Every `"id": (` of a text. Each quote is tried by itself: one that never closes hides nothing.
-fn headings(text: &str) -> Vec<Heading<'_>> {
+/// Finds every `"id": (`. Each quote is tried separately, so an unclosed quote hides no header.
+fn find_headers(text: &str) -> Vec<RecordHeader<'_>> {
     let quotes = text.match_indices('"');
     let heading = |(start, _): (usize, &str)| {
-        let (id, behind) = text[start + 1..].split_once('"')?;
-        let is_id = |letter: char| letter.is_alphanumeric() || matches!(letter, '-' | '_' | '.');
-        let value = behind.trim_start().strip_prefix(':')?.trim_start();
+        let (id, tail) = text[start + 1..].split_once('"')?;
+        let is_id = |ch: char| ch.is_alphanumeric() || matches!(ch, '-' | '_' | '.');
+        let value = tail.trim_start().strip_prefix(':')?.trim_start();
         let fits = !id.is_empty() && id.chars().all(is_id) && value.starts_with('(');
-        fits.then(|| Heading { id, start, value: text.len() - value.len() })
+        fits.then(|| RecordHeader { id, start, value: text.len() - value.len() })
     };
     quotes.filter_map(heading).collect()
 }
 
-/// A record by itself. Its state must be there; any other field that cannot be read is as if it
-/// had never been written.
-fn record(text: &str) -> Option<Record> {
-    let mut reading = Reading::default();
+/// Parses one record. `state` is required; other invalid fields are ignored.
+fn recover_record(text: &str) -> Option<ExerciseRecord> {
+    let mut reading = RonLoader::default();
     let id = reading.add("", text);
-    let (tree, file) = (reading.tree(id)?, reading.files.get(id).cloned()?);
-    let mut record = Record::default();
-    let mut stated = false;
+    let (tree, file) = (reading.parse_tree(id)?, reading.files.get(id).cloned()?);
+    let mut record = ExerciseRecord::default();
+    let mut has_state = false;
     for entry in tree.entries() {
-        let taken = field(&mut record, entry, &file).is_some();
-        stated |= taken && entry.key == "state";
+        let is_valid = parse_field(&mut record, entry, &file).is_some();
+        has_state |= is_valid && entry.key == "state";
     }
-    record.rest.retain(|(_, value)| is_sound(value));
-    stated.then_some(record)
+    record.rest.retain(|(_, value)| is_valid_ron(value));
+    has_state.then_some(record)
 }
 
-/// Fields of other versions beside the records, where the text still has them.
-fn rest(text: &str) -> Vec<(String, String)> {
-    let mut reading = Reading::default();
+/// Recovers unknown top-level fields written by other versions.
+fn recover_unknown_fields(text: &str) -> Vec<(String, String)> {
+    let mut reading = RonLoader::default();
     let id = reading.add("", text);
-    let tree = reading.tree(id);
+    let tree = reading.parse_tree(id);
     let Some((tree, file)) = tree.zip(reading.files.get(id).cloned()) else { return Vec::new() };
-    // A bracket too many may have put fields of a record beside the records.
+    // An extra bracket may have moved record fields to the top level.
     let other = |key: &str| !matches!(key, "version" | "exercises") && !FIELDS.contains(&key);
     let entries = tree.entries().iter().filter(|entry| other(&entry.key));
-    let named = entries.map(|entry| (entry.key.clone(), kept(&entry.value, &file)));
-    named.filter(|(_, value)| is_sound(value)).collect()
+    let named = entries.map(|entry| (entry.key.clone(), source_text(&entry.value, &file)));
+    named.filter(|(_, value)| is_valid_ron(value)).collect()
 }
 
-/// Whether a value can be written as it stands without breaking the file that it is written into.
-fn is_sound(value: &str) -> bool {
-    let mut reading = Reading::default();
+/// Whether a value can be written back verbatim without corrupting the file.
+fn is_valid_ron(value: &str) -> bool {
+    let mut reading = RonLoader::default();
     let id = reading.add("", value);
-    reading.tree(id).is_some() && !reading.found.has_errors()
+    reading.parse_tree(id).is_some() && !reading.diagnostics.has_errors()
 }
 
 #[cfg(test)]
 mod tests {
-    use super::super::learner_progress::State;
+    use super::super::learner_progress::ExerciseState;
     use super::*;
 
     /// Three records: done, tried, skipped.
-    fn three() -> String {
-        let mut progress = Progress::default();
-        for (id, state, attempts) in
-            [("a-1", State::Done, 3), ("b-2", State::Tried, 7), ("c-3", State::Skipped, 0)]
-        {
-            *progress.of(id) = Record { state, attempts, ..Record::default() };
+    fn sample_file() -> String {
+        let mut progress = LearnerProgress::default();
+        for (id, state, attempts) in [
+            ("a-1", ExerciseState::Done, 3),
+            ("b-2", ExerciseState::Tried, 7),
+            ("c-3", ExerciseState::Skipped, 0),
+        ] {
+            *progress.of(id) = ExerciseRecord { state, attempts, ..ExerciseRecord::default() };
         }
         progress.of("b-2").prediction.insert("an".to_owned(), "50".to_owned());
         progress.rest.push(("school".to_owned(), "\"ODTÜ\"".to_owned()));
         progress.to_text()
     }
 
-    fn states(text: &str) -> Vec<(String, State)> {
-        let found = salvage("p", text.as_bytes()).progress.exercises;
+    fn states(text: &str) -> Vec<(String, ExerciseState)> {
+        let found = recover("p", text.as_bytes()).progress.exercises;
         found.into_iter().map(|(id, record)| (id, record.state)).collect()
     }
 
-    /// What `three` holds, without the records that are named.
-    fn without(missing: &[&str]) -> Vec<(String, State)> {
-        let all = states(&three());
+    fn states_without(missing: &[&str]) -> Vec<(String, ExerciseState)> {
+        let all = states(&sample_file());
         assert_eq!(all.len(), 3);
         all.into_iter().filter(|(id, _)| !missing.contains(&id.as_str())).collect()
     }
 
     #[test]
-    fn a_slip_in_one_record_costs_no_other() {
-        let text = three();
-        let well = "(".repeat(200);
+    fn corrupt_record_does_not_affect_others() {
+        let text = sample_file();
+        let deep_nesting = "(".repeat(200);
         let rows: [(&str, &str, &[&str]); 9] = [
-            // The slip, and the records that are lost with it.
+            // Original text, corrupted text, lost records.
             ("state: tried", "state: denedim", &["b-2"]),
             ("state: tried", "state: ,", &["b-2"]),
-            ("attempts: 7,", &well, &[]),
+            ("attempts: 7,", &deep_nesting, &[]),
             ("attempts: 7,", "attempts: yedi,", &[]),
             ("attempts: 7,", "attempts 7", &[]),
             ("{\"an\": \"50\"}", "{\"an\": \"50}", &[]),
@@ -156,16 +159,16 @@ mod tests {
         for (right, wrong, lost) in rows {
             let broken = text.replacen(right, wrong, 1);
             assert!(parse("p", &broken).value.is_none(), "{wrong}");
-            assert_eq!(states(&broken), without(lost), "{wrong}");
-            assert_eq!(salvage("p", broken.as_bytes()).lost, lost, "{wrong}");
+            assert_eq!(states(&broken), states_without(lost), "{wrong}");
+            assert_eq!(recover("p", broken.as_bytes()).lost, lost, "{wrong}");
         }
     }
 
     #[test]
-    fn a_field_that_cannot_be_read_leaves_the_others_and_fields_of_later_versions_stay() {
+    fn invalid_field_is_dropped_and_unknown_fields_are_kept() {
         let broken =
-            three().replace("attempts: 7,", "attempts: yedi, mood: (good: [1, 2]), bad: ,");
-        let progress = salvage("p", broken.as_bytes()).progress;
+            sample_file().replace("attempts: 7,", "attempts: yedi, mood: (good: [1, 2]), bad: ,");
+        let progress = recover("p", broken.as_bytes()).progress;
         let record = &progress.exercises["b-2"];
         assert_eq!((record.attempts, record.prediction["an"].as_str()), (0, "50"));
         assert_eq!(record.rest, [("mood".to_owned(), "(good: [1, 2])".to_owned())]);
@@ -174,37 +177,37 @@ mod tests {
     }
 
     #[test]
-    fn wherever_a_file_was_cut_off_what_stands_before_is_read() {
-        let text = three();
-        let mut most = 0;
+    fn truncated_file_keeps_the_remaining_records() {
+        let text = sample_file();
+        let mut max = 0;
         for end in 0..text.len() {
-            let count = salvage("p", &text.as_bytes()[..end]).progress.exercises.len();
-            assert!(count >= most, "{end}");
-            most = count;
+            let count = recover("p", &text.as_bytes()[..end]).progress.exercises.len();
+            assert!(count >= max, "{end}");
+            max = count;
         }
-        assert_eq!(most, 3);
-        let begun = text.find("\"b-2\"").unwrap_or_default();
-        assert_eq!(states(&text[begun..]), without(&["a-1"]));
+        assert_eq!(max, 3);
+        let offset = text.find("\"b-2\"").unwrap_or_default();
+        assert_eq!(states(&text[offset..]), states_without(&["a-1"]));
     }
 
     #[test]
-    fn a_text_that_is_none_gives_nothing_and_bytes_that_are_no_letters_cost_their_place_only() {
+    fn garbage_recovers_nothing_and_invalid_utf8_loses_one_record() {
         for text in [&b""[..], b"merhaba", b"\xff\xfe\x00", b"(((((", b"\"a\": (", b"\"\": ()"] {
-            assert_eq!(salvage("p", text).progress, Progress::default(), "{text:?}");
+            assert_eq!(recover("p", text).progress, LearnerProgress::default(), "{text:?}");
         }
-        assert_eq!(salvage("p", b"\"a\": (").lost, ["a"]);
-        let mut bytes = three().into_bytes();
-        let at = three().find("tried").unwrap_or_default();
+        assert_eq!(recover("p", b"\"a\": (").lost, ["a"]);
+        let mut bytes = sample_file().into_bytes();
+        let at = sample_file().find("tried").unwrap_or_default();
         bytes[at] = 0xff;
-        let found = salvage("p", &bytes);
+        let found = recover("p", &bytes);
         assert_eq!(found.lost, ["b-2"]);
         assert_eq!(found.progress.exercises.len(), 2);
     }
 
     #[test]
-    fn of_two_records_with_one_id_the_better_one_counts() {
+    fn duplicate_records_keep_the_most_progress() {
         let both =
             "(version: 1, exercises: {\"a\": (state: done), \"a\": (state: tried, attempts: 9)})";
-        assert_eq!(states(both), [("a".to_owned(), State::Done)]);
+        assert_eq!(states(both), [("a".to_owned(), ExerciseState::Done)]);
     }
 }

@@ -7,14 +7,17 @@ use crate::texts::{Lang, decimal, fold};
 
 use super::{embedded_assets, ron_loader};
 
+#[doc(hidden)]
+pub use crate::aliases::quiz::*;
+
 /// One question.
 #[derive(Clone, Debug, PartialEq, Deserialize)]
 pub struct Quiz {
-    /// Its id.
+    /// The question ID.
     pub id: String,
-    /// What is asked.
+    /// The question text.
     pub ask: String,
-    /// How it is answered.
+    /// The answer format.
     pub kind: QuizKind,
     /// Why the right answer is right.
     pub why: String,
@@ -23,40 +26,43 @@ pub struct Quiz {
 /// How a question is answered.
 #[derive(Clone, Debug, PartialEq, Deserialize)]
 pub enum QuizKind {
-    /// One or several of some options.
-    Choice(Choice),
+    /// One or more choices from a list of options.
+    Choice(MultipleChoice),
     /// The right order.
     Order(Vec<String>),
     /// A number.
-    Number(Number),
-    /// A word; any of these.
+    Number(NumericAnswer),
+    /// A short answer that matches any of these words.
     Short(Vec<String>),
 }
 
 /// Options to choose from.
 #[derive(Clone, Debug, PartialEq, Deserialize)]
-pub struct Choice {
+#[serde(rename = "Choice")]
+pub struct MultipleChoice {
     /// The options.
-    pub options: Vec<Opt>,
+    pub options: Vec<QuizOption>,
 }
 
 /// An option.
 #[derive(Clone, Debug, PartialEq, Deserialize)]
-pub struct Opt {
-    /// Its words.
+#[serde(rename = "Opt")]
+pub struct QuizOption {
+    /// The option text.
     pub text: String,
-    /// Whether it is right.
+    /// Whether the option is correct.
     #[serde(default)]
     pub right: bool,
-    /// What to tell whoever chose it.
+    /// Feedback for a learner who chose this option.
     #[serde(default)]
     pub note: String,
 }
 
-/// A number, more or less.
+/// A numeric answer with a tolerance.
 #[derive(Clone, Debug, PartialEq, Deserialize)]
-pub struct Number {
-    /// The right one.
+#[serde(rename = "Number")]
+pub struct NumericAnswer {
+    /// The correct value.
     pub is: f64,
     /// How far off an answer may be.
     #[serde(default)]
@@ -67,26 +73,28 @@ pub struct Number {
 }
 
 impl QuizKind {
-    /// Whether an answer is right: numbers of options from 1, words, or a number, parted by commas.
+    /// Whether `answer` is correct. It is a number, or a comma-separated list of words or 1-based option
+    /// numbers.
     #[must_use]
     pub fn is_right(&self, answer: &str) -> bool {
         let parts: Vec<String> = answer.split(',').map(|part| fold(part.trim())).collect();
         match self {
             QuizKind::Choice(choice) => {
-                let right = choice.options.iter().enumerate().filter(|(_, one)| one.right);
+                let right = choice.options.iter().enumerate().filter(|(_, option)| option.right);
                 let right: Vec<String> = right.map(|(at, _)| (at + 1).to_string()).collect();
-                let mut given = parts;
-                given.sort_unstable();
-                given == right
+                let mut submitted = parts;
+                submitted.sort_unstable();
+                submitted == right
             }
             QuizKind::Order(words) => {
-                // A step of an order may hold a comma itself.
+                // An item may itself contain a comma.
                 let steps = words.iter().flat_map(|word| word.split(','));
                 steps.map(|part| fold(part.trim())).collect::<Vec<_>>() == parts
             }
             QuizKind::Number(number) => {
-                let given = answer.trim().replace(',', ".").parse::<f64>();
-                given.is_ok_and(|given| (given - number.is).abs() <= number.tolerance + 1e-9)
+                let submitted = answer.trim().replace(',', ".").parse::<f64>();
+                submitted
+                    .is_ok_and(|submitted| (submitted - number.is).abs() <= number.tolerance + 1e-9)
             }
             QuizKind::Short(accepted) => {
                 accepted.iter().any(|word| fold(word.trim()) == fold(answer.trim()))
@@ -97,11 +105,13 @@ impl QuizKind {
 
 #[doc(hidden)]
 impl Quiz {
-    /// What there is to choose from or to put in order, as it is shown.
+    /// The options to choose from or to order, in display order.
     #[must_use]
     pub fn options(&self) -> Vec<String> {
         match &self.kind {
-            QuizKind::Choice(choice) => choice.options.iter().map(|one| one.text.clone()).collect(),
+            QuizKind::Choice(choice) => {
+                choice.options.iter().map(|option| option.text.clone()).collect()
+            }
             QuizKind::Order(right) => {
                 let mut mixed = right.clone();
                 mixed.sort();
@@ -111,14 +121,14 @@ impl Quiz {
         }
     }
 
-    /// Whether an answer is right. In an order, a number stands for the option shown with it.
+    /// Whether `answer` is correct. In an ordering question, numbers refer to the displayed options.
     #[must_use]
     pub fn accepts(&self, answer: &str) -> bool {
         let QuizKind::Order(_) = &self.kind else { return self.kind.is_right(answer) };
-        let shown = self.options();
+        let options = self.options();
         let word = |part: &str| {
             let number = part.trim().parse::<usize>().ok();
-            let named = number.and_then(|number| shown.get(number.checked_sub(1)?)).cloned();
+            let named = number.and_then(|number| options.get(number.checked_sub(1)?)).cloned();
             named.unwrap_or_else(|| part.trim().to_owned())
         };
         self.kind.is_right(&answer.split(',').map(word).collect::<Vec<_>>().join(","))
@@ -130,8 +140,8 @@ impl Quiz {
         let QuizKind::Choice(choice) = &self.kind else { return Vec::new() };
         let chosen = answer.split(',').filter_map(|part| part.trim().parse::<usize>().ok());
         let chosen = chosen.filter_map(|number| choice.options.get(number.checked_sub(1)?));
-        let wrong = chosen.filter(|one| !one.right && !one.note.is_empty());
-        wrong.map(|one| one.note.as_str()).collect()
+        let wrong = chosen.filter(|option| !option.right && !option.note.is_empty());
+        wrong.map(|option| option.note.as_str()).collect()
     }
 
     /// The right answer in words.
@@ -139,13 +149,13 @@ impl Quiz {
     pub fn solution(&self, lang: Lang) -> String {
         match &self.kind {
             QuizKind::Choice(choice) => {
-                let right = choice.options.iter().filter(|one| one.right);
-                right.map(|one| one.text.as_str()).collect::<Vec<_>>().join("; ")
+                let right = choice.options.iter().filter(|option| option.right);
+                right.map(|option| option.text.as_str()).collect::<Vec<_>>().join("; ")
             }
             QuizKind::Order(right) => right.join(" → "),
             QuizKind::Number(number) => {
-                let is = decimal(lang, &number.is.to_string());
-                format!("{is} {}", number.unit).trim().to_owned()
+                let value = decimal(lang, &number.is.to_string());
+                format!("{value} {}", number.unit).trim().to_owned()
             }
             QuizKind::Short(accepted) => accepted.first().cloned().unwrap_or_default(),
         }
@@ -155,22 +165,23 @@ impl Quiz {
 /// Reads a quiz file.
 #[must_use]
 pub fn parse(name: &str, text: &str) -> Loaded<Vec<Quiz>> {
-    ron_loader::one(name, text, "quiz")
+    ron_loader::from_str(name, text, "quiz")
 }
 
 /// The questions of a chapter, by the number at the beginning of its id.
 #[must_use]
 pub fn of_chapter(id: &str) -> Option<Loaded<Vec<Quiz>>> {
-    spoken(id, Lang::Tr)
+    localized_quiz(id, Lang::Tr)
 }
 
-/// The same in a language.
+/// Loads the questions of a chapter in `lang`.
 #[must_use]
-pub fn spoken(id: &str, lang: Lang) -> Option<Loaded<Vec<Quiz>>> {
+pub fn localized_quiz(id: &str, lang: Lang) -> Option<Loaded<Vec<Quiz>>> {
     let number = id.split('-').next().unwrap_or(id);
     let [turkish, english] = ["", "en/"].map(|folder| format!("book/quizzes/{folder}{number}.ron"));
     // A teacher's own quiz need not have a translation.
-    let is_untranslated = embedded_assets::is_own(&turkish) && !embedded_assets::is_own(&english);
+    let is_untranslated =
+        embedded_assets::is_custom(&turkish) && !embedded_assets::is_custom(&english);
     let path = if lang == Lang::Tr || is_untranslated { turkish } else { english };
     Some(parse(&path, embedded_assets::text(&path)?))
 }
@@ -180,10 +191,12 @@ mod tests {
     use super::*;
 
     #[test]
-    fn every_quiz_asks_the_same_in_english() {
-        let form = |quiz: &Quiz| {
+    fn english_quizzes_match_the_turkish_structure() {
+        let shape = |quiz: &Quiz| {
             let right: Vec<bool> = match &quiz.kind {
-                QuizKind::Choice(choice) => choice.options.iter().map(|one| one.right).collect(),
+                QuizKind::Choice(choice) => {
+                    choice.options.iter().map(|option| option.right).collect()
+                }
                 QuizKind::Order(steps) => vec![true; steps.len()],
                 QuizKind::Number(_) | QuizKind::Short(_) => Vec::new(),
             };
@@ -192,18 +205,20 @@ mod tests {
         for path in embedded_assets::quizzes() {
             let number = path.rsplit('/').next().and_then(|name| name.strip_suffix(".ron"));
             let [turkish, english] = [Lang::Tr, Lang::En].map(|lang| {
-                let quiz = spoken(number.unwrap_or_default(), lang);
+                let quiz = localized_quiz(number.unwrap_or_default(), lang);
                 quiz.and_then(|loaded| loaded.value).unwrap_or_default()
             });
             assert!(!turkish.is_empty(), "{path}");
-            let forms = |all: &[Quiz]| all.iter().map(form).collect::<Vec<_>>();
-            assert_eq!(forms(&turkish), forms(&english), "{path}");
-            assert!(turkish.iter().zip(&english).all(|(one, other)| one.ask != other.ask));
+            let shapes = |all: &[Quiz]| all.iter().map(shape).collect::<Vec<_>>();
+            assert_eq!(shapes(&turkish), shapes(&english), "{path}");
+            assert!(
+                turkish.iter().zip(&english).all(|(original, other)| original.ask != other.ask)
+            );
         }
     }
 
     #[test]
-    fn every_form_of_question_is_read_and_judged() {
+    fn every_question_kind_is_parsed_and_graded() {
         let text = r#"[
             (id: "a", ask: "?", kind: Choice(options: [(text: "x", right: true, note: ""), (text: "y", right: false, note: "n")]), why: "w"),
             (id: "b", ask: "?", kind: Order(["leke", "tahliye"]), why: "w"),

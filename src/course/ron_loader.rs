@@ -11,7 +11,7 @@ use crate::scenario::syntax_tree::deserializer::{self, Cx};
 use crate::texts::Key as _;
 use crate::texts::diagnostics::unreadable_files as file_texts;
 
-use super::grading_texts::Grading;
+use super::grading_texts::GradingMessage;
 
 /// How the steps that exercises ask for are written; shown after an error in their arguments.
 const STEP_EXAMPLES: [&str; 12] = [
@@ -29,82 +29,79 @@ const STEP_EXAMPLES: [&str; 12] = [
     r#"etcdctl("put color blue")"#,
 ];
 
-/// A reading under way: the texts and what was found in them.
+/// The files loaded so far and their diagnostics.
 #[derive(Default)]
-pub(super) struct Reading {
-    /// The texts.
+pub(super) struct RonLoader {
     pub(super) files: Files,
-    /// The findings.
-    pub(super) found: Diagnostics,
+    pub(super) diagnostics: Diagnostics,
 }
 
-impl Reading {
-    /// Takes a text in.
+impl RonLoader {
     pub(super) fn add(&mut self, name: &str, text: &str) -> FileId {
         self.files.add(name, text)
     }
 
-    /// Gets a text from somewhere.
-    pub(super) fn fetch(&mut self, name: &str, sources: &dyn Sources) -> Option<FileId> {
+    pub(super) fn read_file(&mut self, name: &str, sources: &dyn Sources) -> Option<FileId> {
         match sources.read(name) {
             Ok(text) => Some(self.files.add(name, text)),
             Err(error) => {
                 let file = self.files.add(name, "");
-                let place = crate::scenario::source::Place { file, ..Default::default() };
-                let found = match error {
-                    ReadError::NotFound => Diagnostic::error(&file_texts::FILE_NOT_FOUND, place),
-                    ReadError::NotUtf8 => Diagnostic::error(&file_texts::FILE_NOT_UTF8, place),
+                let location = crate::scenario::source::Place { file, ..Default::default() };
+                let diagnostic = match error {
+                    ReadError::NotFound => Diagnostic::error(&file_texts::FILE_NOT_FOUND, location),
+                    ReadError::NotUtf8 => Diagnostic::error(&file_texts::FILE_NOT_UTF8, location),
                     ReadError::Other(reason) => {
-                        Diagnostic::error(&file_texts::FILE_UNREADABLE, place).arg("reason", reason)
+                        Diagnostic::error(&file_texts::FILE_UNREADABLE, location)
+                            .arg("reason", reason)
                     }
                 };
-                self.found.push(found.arg("file", name));
+                self.diagnostics.push(diagnostic.arg("file", name));
                 None
             }
         }
     }
 
-    /// The tree of a text.
-    pub(super) fn tree(&mut self, id: FileId) -> Option<Node> {
+    pub(super) fn parse_tree(&mut self, id: FileId) -> Option<Node> {
         let file = self.files.get(id)?.clone();
-        ron::read(&file, id, &mut self.found)
+        ron::read(&file, id, &mut self.diagnostics)
     }
 
-    /// The value of a text.
-    pub(super) fn value<T: DeserializeOwned>(&mut self, id: FileId, root: &str) -> Option<T> {
-        let tree = self.tree(id)?;
+    pub(super) fn deserialize<T: DeserializeOwned>(&mut self, id: FileId, root: &str) -> Option<T> {
+        let tree = self.parse_tree(id)?;
         let file = self.files.get(id)?.clone();
         let mut cx = Cx::new(&file, id);
         let value = deserializer::read(&tree, root, &mut cx);
-        self.found.extend(std::mem::take(&mut cx.found));
+        self.diagnostics.extend(std::mem::take(&mut cx.found));
         value
     }
 
-    /// What came of it.
-    pub(super) fn done<T>(self, value: Option<T>) -> Loaded<T> {
-        let value = value.filter(|_| !self.found.has_errors());
-        Loaded { value, files: self.files, diagnostics: self.found.into_sorted() }
+    pub(super) fn finish<T>(self, value: Option<T>) -> Loaded<T> {
+        let value = value.filter(|_| !self.diagnostics.has_errors());
+        Loaded { value, files: self.files, diagnostics: self.diagnostics.into_sorted() }
     }
 }
 
-/// One value out of one text.
-pub(super) fn one<T: DeserializeOwned>(name: &str, text: &str, root: &str) -> Loaded<T> {
-    let mut reading = Reading::default();
+pub(super) fn from_str<T: DeserializeOwned>(name: &str, text: &str, root: &str) -> Loaded<T> {
+    let mut reading = RonLoader::default();
     let id = reading.add(name, text);
-    let value = reading.value(id, root);
-    reading.done(value)
+    let value = reading.deserialize(id, root);
+    reading.finish(value)
 }
 
-/// Keeps the errors of a load as lines for people.
+/// Renders the errors in `loaded` as human-readable text.
 #[must_use]
 pub fn errors<T>(loaded: &Loaded<T>, lang: crate::texts::Lang) -> String {
-    let wrong: Vec<Diagnostic> =
-        loaded.diagnostics.iter().filter(|one| one.severity == Severity::Error).cloned().collect();
-    let mut text = crate::scenario::render_diagnostics::all_to_text(&wrong, &loaded.files, lang);
+    let failures: Vec<Diagnostic> = loaded
+        .diagnostics
+        .iter()
+        .filter(|diagnostic| diagnostic.severity == Severity::Error)
+        .cloned()
+        .collect();
+    let mut text = crate::scenario::render_diagnostics::all_to_text(&failures, &loaded.files, lang);
     for example in STEP_EXAMPLES {
         let word = example.split('(').next().unwrap_or_default();
         if [".", "`"].iter().any(|end| text.contains(&format!(".do.{word}{end}"))) {
-            let example = Grading::Example.fill(lang, &[("example", example)]);
+            let example = GradingMessage::Example.fill(lang, &[("example", example)]);
             text = format!("{}\n{example}\n", text.trim_end());
         }
     }

@@ -6,26 +6,30 @@ use crate::scenario::Loaded;
 
 use super::ron_loader;
 
-/// A thing that the notes name.
+#[doc(hidden)]
+pub use crate::aliases::topic_to_run_table::*;
+
+/// A topic of the course notes.
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize)]
-pub struct Row {
+#[serde(rename = "Row")]
+pub struct TopicRow {
     /// The row of table A: `A51`.
     pub id: String,
-    /// What the notes call it.
+    /// The topic name in the notes.
     pub name: String,
-    /// Words with which the book teaches it; they stand under the heading that carries its id.
+    /// A phrase that must appear in the book, under the heading with this ID.
     #[serde(default)]
     pub says: String,
-    /// The scenario that shows it; empty when only prose can tell it.
+    /// The scenario that demonstrates the topic. Empty if it is covered only in prose.
     #[serde(default)]
     pub scenario: String,
-    /// The expectation of that scenario that would break without it, by its note.
+    /// The note of the scenario expectation that depends on this behavior.
     #[serde(default)]
     pub shows: String,
 }
 
-/// Reads the file of the rows.
+/// Parses the topic table.
 #[must_use]
-pub fn parse(name: &str, text: &str) -> Loaded<Vec<Row>> {
-    ron_loader::one(name, text, "rows")
+pub fn parse(name: &str, text: &str) -> Loaded<Vec<TopicRow>> {
+    ron_loader::from_str(name, text, "rows")
 }

@@ -6,10 +6,10 @@
 mod error_excerpt;
 
 use crate::course::exercise_attempt::MORE_SEEDS;
-use crate::course::exercise_schema::{Question, spoken};
-use crate::course::grading::{Line, Work};
-use crate::course::learner_answers::Answer;
-use crate::course::{Attempt, Exercise, Record, State, embedded_assets};
+use crate::course::exercise_schema::{ExerciseQuestion, localized_exercise};
+use crate::course::grading::{CheckResult, Submission};
+use crate::course::learner_answers::LearnerAnswer;
+use crate::course::{Exercise, ExerciseAttempt, ExerciseRecord, ExerciseState, embedded_assets};
 use crate::narration::number_format;
 use crate::texts::Key as _;
 use crate::texts::Lang;
@@ -30,7 +30,7 @@ pub enum Standing {
     /// It cannot be read, or the exercise is broken: the reason in words.
     Wrong(String),
     /// It was judged.
-    Judged(Box<Attempt>),
+    Judged(Box<ExerciseAttempt>),
 }
 
 /// What the further seeds said so far.
@@ -41,7 +41,7 @@ pub struct Seeds {
     /// How many were played.
     pub played: u64,
     /// The first that failed after seed 1 had passed, with its lines.
-    pub broken: Option<(u64, Vec<Line>)>,
+    pub broken: Option<(u64, Vec<CheckResult>)>,
 }
 
 impl Seeds {
@@ -104,7 +104,7 @@ pub struct Task<'t> {
     /// The exercise.
     pub exercise: &'t Exercise,
     /// What the learner has done so far.
-    pub record: &'t Record,
+    pub record: &'t ExerciseRecord,
     /// The last save.
     pub standing: &'t Standing,
     /// The further seeds.
@@ -121,12 +121,12 @@ pub struct Task<'t> {
 
 /// The word of a state.
 #[must_use]
-pub fn word(state: State) -> (Role, Say) {
+pub fn word(state: ExerciseState) -> (Role, Say) {
     match state {
-        State::New => (Role::Waiting, Say::New),
-        State::Tried => (Role::Starting, Say::Tried),
-        State::Done => (Role::Good, Say::Solved),
-        State::Skipped => (Role::Unknown, Say::Skipped),
+        ExerciseState::New => (Role::Waiting, Say::New),
+        ExerciseState::Tried => (Role::Starting, Say::Tried),
+        ExerciseState::Done => (Role::Good, Say::Solved),
+        ExerciseState::Skipped => (Role::Unknown, Say::Skipped),
     }
 }
 
@@ -143,7 +143,7 @@ impl Task<'_> {
         let how = if cfg!(target_arch = "wasm32") { Say::FileInBrowser } else { Say::File };
         let file = match exercise.incident {
             Some(_) => Incidents::InPanel.text(lang).to_owned(),
-            None => self.words.fill(how, &[("file", exercise.desk_files().join(", "))]),
+            None => self.words.fill(how, &[("file", exercise.learner_paths().join(", "))]),
         };
         let attempts = self.record.attempts.to_string();
         let (role, state) = word(self.record.state);
@@ -158,7 +158,7 @@ impl Task<'_> {
             text.remove(0);
         }
         text.push(Text::new(Role::Faint, file));
-        let given = exercise.handouts().into_iter().skip(exercise.desk_files().len());
+        let given = exercise.handouts().into_iter().skip(exercise.learner_paths().len());
         let given = given.map(|(name, _)| name).collect::<Vec<_>>().join(", ");
         if !given.is_empty() {
             text.push(Text::new(Role::Faint, Incidents::ToRead.fill(lang, &[("files", given)])));
@@ -187,7 +187,7 @@ impl Task<'_> {
         Block::Prose(vec![Text::state(role, text, self.ascii)])
     }
 
-    fn verdict(&self, attempt: &Attempt, blocks: &mut Vec<Block>) {
+    fn verdict(&self, attempt: &ExerciseAttempt, blocks: &mut Vec<Block>) {
         let (lang, verdict) = (self.words.lang, &attempt.verdict);
         if !verdict.open.is_empty() {
             let say = if attempt.runs.is_empty() { Say::Predict } else { Say::Answers };
@@ -213,27 +213,27 @@ impl Task<'_> {
         let numbered = verdict.lines.iter().enumerate();
         let links = numbered.flat_map(|(number, line)| self.line(Place::Line(number), line));
         blocks.push(Block::Chain(links.collect()));
-        let is_of_a_value = |line: &Line| fails_on_one_value(self.exercise, line);
+        let is_of_a_value = |line: &CheckResult| fails_on_one_value(self.exercise, line);
         if attempt.wants_seeds() && !verdict.lines.iter().any(is_of_a_value) {
             self.seeds(verdict.passed(), blocks);
         }
-        if self.record.state == State::Done {
+        if self.record.state == ExerciseState::Done {
             self.finished(&verdict.why(self.exercise, lang), blocks);
         }
     }
 
     /// Every question with the answer it has.
-    fn questions(&self, work: &Work) -> Vec<Link> {
-        let given = |question: &Question| {
-            let Work::Answers(answers) = work else { return None };
+    fn questions(&self, work: &Submission) -> Vec<Link> {
+        let given = |question: &ExerciseQuestion| {
+            let Submission::Answers(answers) = work else { return None };
             let answer = answers.get(&question.name)?;
             match answer {
-                Answer::Hole => None,
-                Answer::Number(_) => Some(decimal(self.words.lang, &answer.shown())),
-                Answer::Text(_) | Answer::List(_) => Some(answer.shown()),
+                LearnerAnswer::Hole => None,
+                LearnerAnswer::Number(_) => Some(decimal(self.words.lang, &answer.shown())),
+                LearnerAnswer::Text(_) | LearnerAnswer::List(_) => Some(answer.shown()),
             }
         };
-        let both = |question: &Question| {
+        let both = |question: &ExerciseQuestion| {
             let target = Place::Question(question.name.clone()).target();
             let under = match given(question) {
                 Some(answer) => {
@@ -255,7 +255,7 @@ impl Task<'_> {
     }
 
     /// One demand: whether it held, and what stands against it.
-    fn line(&self, place: Place, line: &Line) -> Vec<Link> {
+    fn line(&self, place: Place, line: &CheckResult) -> Vec<Link> {
         let lang = self.words.lang;
         let role = if line.held { Role::Good } else { Role::Bad };
         let target = Some(place.target());
@@ -347,7 +347,8 @@ impl Task<'_> {
             blocks.push(Block::Heading(Text::new(Role::Title, key.text(lang))));
             blocks.push(Block::Prose(vec![Text::plain(text)]));
         }
-        let title = |id: &str| spoken(id, self.words.lang)?.value.map(|next| next.title);
+        let title =
+            |id: &str| localized_exercise(id, self.words.lang)?.value.map(|next| next.title);
         if let Some((id, title)) = self.next.and_then(|id| Some((id, title(id)?))) {
             let text = Say::Next.fill(self.words.lang, &[("id", id), ("title", title.as_str())]);
             blocks.push(Block::Chain(vec![Link {
@@ -375,7 +376,7 @@ impl Task<'_> {
 
 /// Whether a line failed on one of a case's values. The further seeds take turns with these, so
 /// their results say nothing about chance.
-pub(super) fn fails_on_one_value(exercise: &Exercise, line: &Line) -> bool {
+pub(super) fn fails_on_one_value(exercise: &Exercise, line: &CheckResult) -> bool {
     let case = line.case.as_deref().filter(|_| !line.held).unwrap_or_default();
     exercise.cases.iter().any(|it| it.each.len() > 1 && case.starts_with(&format!("{}: ", it.name)))
 }
@@ -401,27 +402,29 @@ pub fn hints(exercise: &Exercise, shown: usize, lang: Lang) -> Vec<Text> {
 
 /// The exercise after this one that is neither done nor skipped, the first ones last.
 #[must_use]
-pub fn next_after(id: &str, state: impl Fn(&str) -> State) -> Option<&'static str> {
+pub fn next_after(id: &str, state: impl Fn(&str) -> ExerciseState) -> Option<&'static str> {
     let ids = embedded_assets::exercise_ids();
     let here = ids.iter().position(|one| *one == id).map_or(0, |place| place + 1);
     let (before, after) = ids.split_at(here);
     let mut all = after.iter().chain(before).copied();
-    all.find(|one| *one != id && !matches!(state(one), State::Done | State::Skipped))
+    all.find(|one| {
+        *one != id && !matches!(state(one), ExerciseState::Done | ExerciseState::Skipped)
+    })
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::course::grading::shelved;
-    use crate::course::{Progress, attempt, exercise};
+    use crate::course::grading::load_embedded;
+    use crate::course::{LearnerProgress, attempt, exercise};
     use crate::dashboard::effective_keymap::Keymap;
     use crate::dashboard::screen_reader::speak;
 
     fn said(id: &str, file: &str) -> String {
         let exercise = exercise(id).and_then(|loaded| loaded.value).expect("an exercise");
-        let work = shelved(&exercise, file).value.expect("its file");
+        let work = load_embedded(&exercise, file).value.expect("its file");
         let tried = attempt(&exercise, work, Lang::Tr).expect("judged");
-        let mut progress = Progress::default();
+        let mut progress = LearnerProgress::default();
         progress.next_hint(id, exercise.hints.len());
         progress.of(id).attempts = 1;
         let task = Task {

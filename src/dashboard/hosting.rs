@@ -1,9 +1,14 @@
 //! What every host of the dashboard does alike, whether its files lie on a disk or in a browser.
 
-use crate::course::embedded_assets::{self, Desk};
-use crate::course::exercise_attempt::{attempt, on_seed};
-use crate::course::exercise_revision::{self, FINGERPRINT_FILE, Revision, TASK_FILE, beside};
-use crate::course::{Exercise, Progress, Record, State, Work, ron_loader, work};
+use crate::course::embedded_assets::{self, WorkspaceSources};
+use crate::course::exercise_attempt::{attempt, grade_with_seed};
+use crate::course::exercise_revision::{
+    self, FINGERPRINT_FILE, RevisionStatus, TASK_FILE, workspace_path,
+};
+use crate::course::{
+    Exercise, ExerciseRecord, ExerciseState, LearnerProgress, Submission, load_submission,
+    ron_loader,
+};
 use crate::scenario::insert_source_entry::{reads, with_field};
 use crate::scenario::source::Sources;
 use crate::texts::dashboard::exercise_panel::Task;
@@ -64,7 +69,7 @@ pub trait FileStore {
 ///
 /// Errors: the first write that failed.
 pub fn lay_out<S: FileStore>(exercise: &Exercise, store: &mut S) -> Result<(), S::Error> {
-    let task = beside(exercise, TASK_FILE);
+    let task = workspace_path(exercise, TASK_FILE);
     record_revision(exercise, &exercise.desk_file(), &task, store);
     let mut files = exercise.handouts().into_iter().chain([(task, exercise.text().to_owned())]);
     files.try_for_each(|(name, text)| store.create(&name, &text))
@@ -94,7 +99,8 @@ pub fn record_revision(
     companion: &str,
     store: &mut impl FileStore,
 ) {
-    let (file, task) = (beside(exercise, FINGERPRINT_FILE), beside(exercise, TASK_FILE));
+    let (file, task) =
+        (workspace_path(exercise, FINGERPRINT_FILE), workspace_path(exercise, TASK_FILE));
     let is_new = !store.exists(own);
     let is_outdated = |text: String| !exercise_revision::is_current_task(exercise, &text);
     if is_new && store.sources().read(&task).is_ok_and(is_outdated) {
@@ -102,9 +108,10 @@ pub fn record_revision(
     }
     let is_current = || {
         let disk = store.sources();
-        let folder = Revision::of_folder(exercise, disk);
-        let own = work(exercise, &exercise.desk_file(), &Desk { disk }).value;
-        own.is_some() && folder.with_work(exercise, own.as_ref()) == Revision::Current
+        let folder = RevisionStatus::from_workspace(exercise, disk);
+        let own =
+            load_submission(exercise, &exercise.desk_file(), &WorkspaceSources { disk }).value;
+        own.is_some() && folder.with_work(exercise, own.as_ref()) == RevisionStatus::Current
     };
     if is_new || !store.exists(&file) && (!store.exists(companion) || is_current()) {
         let _ = store.replace(&file, &format!("{}\n", exercise_revision::fingerprint(exercise)));
@@ -119,8 +126,8 @@ pub fn grade(
     disk: &dyn Sources,
     lang: Lang,
     saved: bool,
-) -> (News, Option<Work>) {
-    let loaded = work(exercise, &exercise.desk_file(), &Desk { disk });
+) -> (News, Option<Submission>) {
+    let loaded = load_submission(exercise, &exercise.desk_file(), &WorkspaceSources { disk });
     let wrong = ron_loader::errors(&loaded, lang);
     let Some(own) = loaded.value else { return (News::Wrong(wrong), None) };
     let text = exercise.learner_text(disk);
@@ -135,8 +142,8 @@ pub fn grade(
 
 /// Grades the learner's work on a further seed.
 #[must_use]
-pub fn grade_seed(exercise: &Exercise, work: &Work, seed: u64, lang: Lang) -> News {
-    on_seed(exercise, work, seed, lang)
+pub fn grade_seed(exercise: &Exercise, work: &Submission, seed: u64, lang: Lang) -> News {
+    grade_with_seed(exercise, work, seed, lang)
         .map_or_else(|why| broken(why, lang), |lines| News::Seed { seed, lines })
 }
 
@@ -151,9 +158,9 @@ pub fn with_answer(app: &App, text: &str, (name, value): (&str, &str)) -> Option
 }
 
 /// Merges this program's record of one exercise into the stored progress.
-pub fn merge_record(stored: &mut Progress, progress: &Progress, id: &str) {
+pub fn merge_record(stored: &mut LearnerProgress, progress: &LearnerProgress, id: &str) {
     // The file was lost or set aside while this program still knew its records.
-    if *stored == Progress::default() {
+    if *stored == LearnerProgress::default() {
         stored.clone_from(progress);
     } else if let Some(own) = progress.exercises.get(id) {
         let other = std::mem::take(stored.of(id));
@@ -162,14 +169,14 @@ pub fn merge_record(stored: &mut Progress, progress: &Progress, id: &str) {
 }
 
 /// This program's record of an exercise with what another program has written meanwhile.
-fn merged(mut own: Record, other: Record) -> Record {
+fn merged(mut own: ExerciseRecord, other: ExerciseRecord) -> ExerciseRecord {
     if !other.first.is_empty() {
         own.first.clone_from(&other.first);
     }
     // The record with more attempts has seen the later file.
     if other.attempts > own.attempts {
         own.prediction.clone_from(&other.prediction);
-        if other.state == State::Done {
+        if other.state == ExerciseState::Done {
             own.seeds = other.seeds;
             own.solved_by.clone_from(&other.solved_by);
         }

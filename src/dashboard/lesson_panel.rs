@@ -1,7 +1,7 @@
 //! The lesson panel beside the run: its passages, with the one for the current time highlighted.
 
 use crate::course::Chapter;
-use crate::course::chapter::{Head, Passage as Told, ProseBlock, source};
+use crate::course::chapter::{ChapterPassage as Told, FrontMatter, ProseBlock, source};
 use crate::kernel::{OrderedMap, SimTime, Span};
 use crate::lab::Mark;
 use crate::narration::number_format;
@@ -405,7 +405,7 @@ pub fn retold(chapter: Chapter, scenario: &str, (title, notes): (&str, &str)) ->
         last.blocks.push(ProseBlock::Text(rest));
     }
     let title = title.to_owned();
-    Chapter { head: Head { en: title.clone(), title, ..chapter.head }, passages }
+    Chapter { head: FrontMatter { en: title.clone(), title, ..chapter.head }, passages }
 }
 
 /// What stands in the lesson's place when no chapter speaks of the scenario: its own notes. Only how

@@ -6,7 +6,7 @@
 use serde::Deserialize;
 use serde_json::{Value, json};
 
-use crate::course::embedded_assets::Shelf;
+use crate::course::embedded_assets::EmbeddedSources;
 use crate::scenario::{Overrides, load};
 use crate::texts::figures::FigureError;
 use crate::texts::{Key as _, Lang};
@@ -106,7 +106,8 @@ fn begin(spec: &Spec, lang: Lang) -> Result<Player, String> {
     // No folders: the large scenarios and the exercises are out of reach.
     let is_plain = name.bytes().all(|it| it.is_ascii_alphanumeric() || it == b'-');
     let file = format!("scenarios/{name}.ron");
-    let plan = is_plain.then(|| load(&[file.as_str()], &Overrides::default(), &Shelf).value);
+    let plan =
+        is_plain.then(|| load(&[file.as_str()], &Overrides::default(), &EmbeddedSources).value);
     let plan = plan.flatten().ok_or_else(|| FigureError::NoScenario.fill(lang, &[("name", name)]));
     Player::new(plan?, spec, lang)
 }

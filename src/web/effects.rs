@@ -1,6 +1,6 @@
 //! Carries out the dashboard's effects on the browser's files, or passes them on to the page.
 
-use prova_course::exercise_revision::beside;
+use prova_course::exercise_revision::workspace_path;
 use prova_dashboard::app::Effect;
 use prova_dashboard::hosting;
 use prova_dashboard::page_model::Role;
@@ -108,7 +108,7 @@ impl Host {
     /// Opens the learner's files in the editor, with those that are only given to be read.
     fn edit(&mut self, name: String) {
         let Some(exercise) = &self.grader.exercise else { return };
-        let own = exercise.desk_files();
+        let own = exercise.learner_paths();
         let document = |(name, handout): (String, String)| Document {
             text: self.store.text(&name).map_or(handout, str::to_owned),
             readonly: !own.contains(&name),
@@ -121,7 +121,7 @@ impl Host {
     /// A file that kubectl names, which may lie in the folder of the open exercise.
     fn file(&self, name: &str) -> Option<Vec<u8>> {
         let name = name.trim_start_matches("./");
-        let own = || self.store.bytes(&beside(self.grader.exercise.as_ref()?, name));
+        let own = || self.store.bytes(&workspace_path(self.grader.exercise.as_ref()?, name));
         self.store.bytes(name).or_else(own)
     }
 

@@ -3,9 +3,9 @@
 use std::ops::RangeInclusive;
 
 use prova_course::exercise_attempt::MORE_SEEDS;
-use prova_course::exercise_revision::Revision;
-use prova_course::exercise_schema::spoken;
-use prova_course::{Exercise, Work};
+use prova_course::exercise_revision::RevisionStatus;
+use prova_course::exercise_schema::localized_exercise;
+use prova_course::{Exercise, Submission};
 use prova_dashboard::app::{App, News};
 use prova_dashboard::hosting;
 use prova_dashboard::page_model::Role;
@@ -28,7 +28,7 @@ enum Job {
     FirstSeed,
     /// The further seeds. The learner waits for them only if the first has passed.
     Seeds {
-        work: Box<Work>,
+        work: Box<Submission>,
         left: RangeInclusive<u64>,
         is_awaited: bool,
     },
@@ -37,11 +37,11 @@ enum Job {
 impl Grader {
     /// Lays out the files of an exercise and grades what is there.
     pub(crate) fn open(&mut self, id: &str, app: &mut App, store: &mut Store) {
-        let exercise = spoken(id, app.look().lang).and_then(|loaded| loaded.value);
+        let exercise = localized_exercise(id, app.look().lang).and_then(|loaded| loaded.value);
         *self = Grader { exercise, ..Grader::default() };
         let Some(exercise) = &self.exercise else { return };
         let Ok(()) = hosting::lay_out(exercise, store);
-        if let Some(notice) = exercise.form_notice(store) {
+        if let Some(notice) = exercise.legacy_format_notice(store) {
             app.tell(Role::Warning, notice);
         }
         self.restart(app, store, false);
@@ -68,7 +68,7 @@ impl Grader {
 
     fn restart(&mut self, app: &mut App, store: &Store, is_saved: bool) {
         let Some(exercise) = &self.exercise else { return };
-        app.set_revision(Revision::of_folder(exercise, store));
+        app.set_revision(RevisionStatus::from_workspace(exercise, store));
         app.news(News::Judging);
         self.is_uncounted |= is_saved;
         self.job = Some(Job::FirstSeed);

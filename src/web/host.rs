@@ -59,7 +59,7 @@ impl Host {
             ..DisplayOptions::default()
         };
         let mut host = Host {
-            app: App::new(look, prova_course::Progress::default()),
+            app: App::new(look, prova_course::LearnerProgress::default()),
             store: Store::new(start.files),
             grader: Grader::default(),
             outputs: Vec::new(),

@@ -4,9 +4,9 @@ use std::sync::Arc;
 
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
-use prova_course::embedded_assets::Desk;
-use prova_course::scenario_translations::Texts;
-use prova_course::{ron_loader, work};
+use prova_course::embedded_assets::WorkspaceSources;
+use prova_course::scenario_translations::ScenarioTranslations;
+use prova_course::{load_submission, ron_loader};
 use prova_dashboard::app::Opened;
 use prova_dashboard::page_model::Role;
 use prova_run::scenario::diagnostic::{Diagnostic, Severity};
@@ -111,7 +111,7 @@ impl Host {
         let text = written.as_ref().and_then(|it| self_contained(&it.text, &it.name, &sources));
         let name = written.map_or_else(|| names.concat(), |it| it.name);
         let name = crate::store::file_name(&name).to_owned();
-        Texts::of(lang).put_into(&mut plan);
+        ScenarioTranslations::of(lang).put_into(&mut plan);
         (self.expected_digest, self.link_steps_left) = (None, None);
         self.app.hush();
         if let Err(why) = self.app.open(Opened { name, text, plan: Arc::new(plan), lesson: None }) {
@@ -125,9 +125,13 @@ impl Host {
         let sources =
             |file: &str| if file == name { Ok(text.to_owned()) } else { everything.read(file) };
         let exercise = self.grader.exercise.as_ref();
-        let exercise = exercise.filter(|it| it.desk_files().iter().any(|own| own == name));
+        let exercise = exercise.filter(|it| it.learner_paths().iter().any(|own| own == name));
         let (mut found, files): (Vec<Diagnostic>, _) = if let Some(exercise) = exercise {
-            let loaded = work(exercise, &exercise.desk_file(), &Desk { disk: &sources });
+            let loaded = load_submission(
+                exercise,
+                &exercise.desk_file(),
+                &WorkspaceSources { disk: &sources },
+            );
             (loaded.diagnostics, loaded.files)
         } else if name == EDITED {
             let loaded = manifests(&[name], &sources);

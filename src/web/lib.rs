@@ -27,7 +27,7 @@ mod protocol;
 mod store;
 mod texts;
 
-use prova_course::embedded_assets::Shelf;
+use prova_course::embedded_assets::EmbeddedSources;
 use prova_figures::Figures;
 use prova_run::lab::{Options, Run};
 use prova_run::scenario::{Overrides, load};
@@ -88,7 +88,7 @@ impl Engine {
 
 /// Plays a built-in scenario to its end.
 fn digest(name: &str) -> Result<Value, String> {
-    let loaded = load(&[&format!("scenarios/{name}.ron")], &Overrides::default(), &Shelf);
+    let loaded = load(&[&format!("scenarios/{name}.ron")], &Overrides::default(), &EmbeddedSources);
     let plan = loaded.value.ok_or_else(|| format!("no scenario is called {name}"))?;
     let mut run = Run::new(plan.into(), Options::default()).map_err(|why| why.to_string())?;
     Ok(json!({ "digest": run.finish().digest.to_string() }))

@@ -4,9 +4,9 @@
 
 use std::sync::Arc;
 
-use prova_course::embedded_assets::{self, Shelf};
+use prova_course::embedded_assets::{self, EmbeddedSources};
 use prova_course::ron_loader;
-use prova_course::scenario_translations::Texts;
+use prova_course::scenario_translations::ScenarioTranslations;
 use prova_dashboard::app::Opened;
 use prova_dashboard::default_key_bindings::Command;
 use prova_dashboard::hosting::{chapter_ids, link_version, meant};
@@ -57,7 +57,7 @@ pub(crate) fn self_contained(text: &str, name: &str, sources: &dyn Sources) -> O
 fn built_in(scenario: &str) -> Option<String> {
     let name = format!("scenarios/{scenario}.ron");
     let text = embedded_assets::text(&name)?;
-    self_contained(text, &name, &Shelf)
+    self_contained(text, &name, &EmbeddedSources)
 }
 
 fn with_seed(text: &str, seed: u64) -> Option<String> {
@@ -88,14 +88,15 @@ fn opened(moment: &Moment, lang: Lang) -> Result<Opened, String> {
     }
     link_limits::check_text(&text, lang)?;
     let name = format!("{}.ron", file_name(scenario));
-    let sources = |file: &str| if file == name { Ok(text.clone()) } else { Shelf.read(file) };
+    let sources =
+        |file: &str| if file == name { Ok(text.clone()) } else { EmbeddedSources.read(file) };
     let loaded = load(&[&name], &Overrides::default(), &sources);
     let why: String = ron_loader::errors(&loaded, lang).chars().take(QUOTED_MAX).collect();
     let mut plan = loaded.value.ok_or_else(|| Web::Invalid.fill(lang, &[("why", why)]))?;
     if !is_listed(moment) {
         link_limits::check_plan(&plan, moment.step, lang)?;
     }
-    Texts::of(lang).put_into(&mut plan);
+    ScenarioTranslations::of(lang).put_into(&mut plan);
     let chapters = chapter_ids();
     let chapter = |name: &String| meant(name, &chapters).ok_or_else(|| unknown(name, lang));
     let lesson = moment.lesson.as_ref().map(chapter).transpose()?.map(str::to_owned);

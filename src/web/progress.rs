@@ -2,11 +2,11 @@
 //!
 //! Invariant: a stored file is only ever merged into, or set aside under another name.
 
-use prova_course::Progress;
-use prova_course::embedded_assets::{self, DESK};
+use prova_course::LearnerProgress;
+use prova_course::embedded_assets::{self, WORKSPACE_DIR};
 use prova_course::learner_progress::{VERSION, parse};
 use prova_course::lesson_progress::LessonProgress;
-use prova_course::progress_recovery::salvage;
+use prova_course::progress_recovery::recover;
 use prova_dashboard::hosting::{self, LESSONS, PROGRESS};
 use prova_run::scenario::format_version::LaterVersion;
 use prova_texts::Key as _;
@@ -33,7 +33,7 @@ fn stored_name(name: &str) -> Option<String> {
     match parts.as_slice() {
         [file, ".prova", ..] if file.starts_with("oturum") => Some(format!(".prova/{file}")),
         [file, id, ..] if embedded_assets::exercise_ids().contains(id) && !file.is_empty() => {
-            Some(format!("{DESK}/{id}/{file}"))
+            Some(format!("{WORKSPACE_DIR}/{id}/{file}"))
         }
         [TYPED, ..] => Some(TYPED.to_owned()),
         _ => None,
@@ -65,8 +65,8 @@ impl Host {
         })
     }
 
-    fn update_progress(&mut self, change: impl FnOnce(&mut Progress, &Progress)) {
-        let recover = |text: &str| salvage(PROGRESS, text.as_bytes()).progress;
+    fn update_progress(&mut self, change: impl FnOnce(&mut LearnerProgress, &LearnerProgress)) {
+        let recover = |text: &str| recover(PROGRESS, text.as_bytes()).progress;
         let read = |text: &str| parse(PROGRESS, text).value;
         let Some(mut stored) = self.stored(PROGRESS, read, recover) else { return };
         let before = self.store.text(PROGRESS).map(|_| stored.clone()).unwrap_or_default();
@@ -84,7 +84,7 @@ impl Host {
 
     /// Gives the stored progress and the dashboard's what each lacks of the other.
     pub(crate) fn merge_progress(&mut self) {
-        self.update_progress(Progress::take_all_better);
+        self.update_progress(LearnerProgress::merge);
     }
 
     /// The same for the lessons; the place of this tab counts. Only `is_due` stores the result, or two

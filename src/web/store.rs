@@ -6,7 +6,7 @@ use std::cell::Cell;
 use std::collections::{BTreeMap, BTreeSet};
 use std::convert::Infallible;
 
-use prova_course::embedded_assets::{self, Desk};
+use prova_course::embedded_assets::{self, WorkspaceSources};
 use prova_dashboard::hosting::FileStore;
 use prova_run::scenario::source::{ReadError, Sources};
 use prova_run::scenario::text_encoding::decode;
@@ -175,7 +175,8 @@ impl Sources for Everything<'_> {
         self.texts.set(texts);
         let dropped = |name: &str| Some(decode(self.store.dropped.get(name)?.clone()).text);
         // A session of the installed program names its files as seen from `.prova`.
-        let stored = || Desk { disk: self.store }.read(name.trim_start_matches("../")).ok();
+        let stored =
+            || WorkspaceSources { disk: self.store }.read(name.trim_start_matches("../")).ok();
         // A browser tells the names of dropped files without their folders.
         let found = text.or_else(|| dropped(name)).or_else(stored);
         let found = found.or_else(|| dropped(file_name(name))).ok_or(ReadError::NotFound)?;

@@ -161,9 +161,9 @@ fn a_built_in_exercise_begun_under_0_1_0_has_changed_if_its_fingerprint_has() {
     let mut unchanged = 0;
     for (id, begun) in released.lines().filter_map(|line| line.split_once(' ')) {
         let exercise = exercise(id).unwrap().value.unwrap();
-        folder.write(&revision::beside(&exercise, "text.md"), exercise.text());
+        folder.write(&revision::workspace_path(&exercise, "text.md"), exercise.text());
         let is_same = revision::fingerprint(&exercise) == begun;
-        let found = revision::Revision::of_folder(&exercise, &folder);
+        let found = revision::RevisionStatus::from_workspace(&exercise, &folder);
         assert_eq!(found.notice().is_none(), is_same, "{id}");
         unchanged += usize::from(is_same);
     }

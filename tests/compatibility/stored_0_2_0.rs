@@ -3,7 +3,7 @@
 //! No test compares a stored digest, because digests change with the engine. Links and browser
 //! storage are tested in `src/web/tests/compatibility.rs`.
 
-use prova::course::lesson_progress::{LessonProgress, Outcome};
+use prova::course::lesson_progress::{AnswerOutcome, LessonProgress};
 use prova::course::{State, answer, progress};
 use prova::dashboard::bindings::Command;
 use prova::dashboard::keyfile;
@@ -104,7 +104,7 @@ fn exercise_progress_keeps_every_record_when_another_is_added() {
 fn lesson_progress_keeps_its_quiz_results() {
     let text = Folder::from_0_2_0("lessons").text(".prova/dersler.ron");
     let lessons = LessonProgress::parse(&text).unwrap();
-    assert_eq!(lessons.chapters["21-kantin"].quiz["21-1"], Outcome::Right);
+    assert_eq!(lessons.chapters["21-kantin"].quiz["21-1"], AnswerOutcome::Right);
     assert_eq!(lessons.to_text(), text);
 }
 

@@ -8,7 +8,7 @@ use std::fs;
 use std::path::Path;
 
 use prova::cluster::{Configs, Version};
-use prova::course::learner_progress::{State, parse};
+use prova::course::learner_progress::{ExerciseState, parse};
 use prova::lab::stage;
 use prova::scenario::diagnostic::Severity;
 use prova::scenario::expect::EXPECTATIONS;
@@ -100,8 +100,12 @@ fn a_progress_of_an_older_version_is_read_whole() {
     let progress = parse("ilerleme.ron", &text).value.unwrap();
     let written = progress.to_text();
     assert!(text.lines().all(|line| written.contains(line)), "{written}");
-    let states: Vec<State> = progress.exercises.values().map(|record| record.state).collect();
-    assert_eq!(states, [State::Done, State::New, State::Tried, State::Skipped]);
+    let states: Vec<ExerciseState> =
+        progress.exercises.values().map(|record| record.state).collect();
+    assert_eq!(
+        states,
+        [ExerciseState::Done, ExerciseState::New, ExerciseState::Tried, ExerciseState::Skipped]
+    );
 }
 
 #[test]

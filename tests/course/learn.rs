@@ -7,7 +7,7 @@ use std::path::{Path, PathBuf};
 use std::process::{Output, Stdio};
 
 use prova::course::embedded_assets;
-use prova::course::learner_progress::{Progress, Record, State, parse};
+use prova::course::learner_progress::{ExerciseRecord, ExerciseState, LearnerProgress, parse};
 
 const PROGRESS: &str = ".prova/ilerleme.ron";
 const FIRST: &str = "14-a-dugum-zaman-cizgisi";
@@ -46,14 +46,15 @@ fn read(place: &Path, name: &str) -> String {
     std::fs::read_to_string(place.join(name)).unwrap()
 }
 
-fn progress(place: &Path) -> Progress {
+fn progress(place: &Path) -> LearnerProgress {
     parse(PROGRESS, &read(place, PROGRESS)).value.unwrap()
 }
 
-fn of(records: &[(&str, State, u64)]) -> String {
-    let mut progress = Progress::default();
+fn of(records: &[(&str, ExerciseState, u64)]) -> String {
+    let mut progress = LearnerProgress::default();
     for (id, state, attempts) in records {
-        *progress.of(id) = Record { state: *state, attempts: *attempts, ..Record::default() };
+        *progress.of(id) =
+            ExerciseRecord { state: *state, attempts: *attempts, ..ExerciseRecord::default() };
     }
     progress.to_text()
 }
@@ -64,13 +65,17 @@ fn shelved(id: &str, file: &str) -> &'static str {
 }
 
 fn desk(id: &str, file: &str) -> String {
-    format!("{}/{id}/{file}", embedded_assets::DESK)
+    format!("{}/{id}/{file}", embedded_assets::WORKSPACE_DIR)
 }
 
 #[test]
 fn one_broken_record_costs_no_other_and_the_way_out_is_named() {
     let here = place("record");
-    let records = [(FIRST, State::Done, 3), (SECOND, State::Tried, 7), (THIRD, State::Skipped, 0)];
+    let records = [
+        (FIRST, ExerciseState::Done, 3),
+        (SECOND, ExerciseState::Tried, 7),
+        (THIRD, ExerciseState::Skipped, 0),
+    ];
     // The bracket that closes the second record is missing, and its number is none.
     let broken = of(&records).replace("attempts: 7,", "attempts: yedi,").replacen(
         &format!("        ),\n        \"{THIRD}\""),
@@ -92,7 +97,10 @@ fn one_broken_record_costs_no_other_and_the_way_out_is_named() {
     let restored = progress(&here);
     assert_eq!(restored.exercises.len(), 3);
     assert_eq!(restored.exercises[FIRST].attempts, 3);
-    assert_eq!((restored.state(SECOND), restored.state(THIRD)), (State::Tried, State::Skipped));
+    assert_eq!(
+        (restored.state(SECOND), restored.state(THIRD)),
+        (ExerciseState::Tried, ExerciseState::Skipped)
+    );
     assert_eq!(read(&here, &format!("{PROGRESS}.bozuk")), broken, "what was set aside stays");
 
     put(&here, PROGRESS, &broken);
@@ -105,7 +113,7 @@ fn one_broken_record_costs_no_other_and_the_way_out_is_named() {
 #[test]
 fn a_record_that_cannot_be_read_is_named() {
     let here = place("lost");
-    let text = of(&[(FIRST, State::Done, 1), (SECOND, State::Tried, 2)]);
+    let text = of(&[(FIRST, ExerciseState::Done, 1), (SECOND, ExerciseState::Tried, 2)]);
     put(&here, PROGRESS, &text.replace("state: tried", "state: denedim"));
     let (code, said, _) = learn(&["--repair"], &here, "");
     assert_eq!(code, 0);
@@ -140,9 +148,13 @@ fn what_is_no_progress_at_all_is_set_aside_and_nothing_is_made_up() {
 #[test]
 fn of_two_files_set_aside_and_the_progress_the_better_records_win() {
     let here = place("aside");
-    let now = [(FIRST, State::Tried, 1), (SECOND, State::Done, 1)];
-    let one = [(FIRST, State::Done, 2), (SECOND, State::Tried, 9), (THIRD, State::Tried, 2)];
-    let two = [(FIRST, State::Done, 5), (THIRD, State::Skipped, 0)];
+    let now = [(FIRST, ExerciseState::Tried, 1), (SECOND, ExerciseState::Done, 1)];
+    let one = [
+        (FIRST, ExerciseState::Done, 2),
+        (SECOND, ExerciseState::Tried, 9),
+        (THIRD, ExerciseState::Tried, 2),
+    ];
+    let two = [(FIRST, ExerciseState::Done, 5), (THIRD, ExerciseState::Skipped, 0)];
     let (aside, aside_two) = (format!("{PROGRESS}.bozuk"), format!("{PROGRESS}.bozuk-2"));
     put(&here, PROGRESS, &of(&now));
     put(&here, &aside, &of(&one));
@@ -159,9 +171,9 @@ fn of_two_files_set_aside_and_the_progress_the_better_records_win() {
     }
     let restored = progress(&here);
     let record = |id: &str| (restored.state(id), restored.exercises[id].attempts);
-    assert_eq!(record(FIRST), (State::Done, 5));
-    assert_eq!(record(SECOND), (State::Done, 9), "nothing that is known is forgotten");
-    assert_eq!(record(THIRD), (State::Tried, 2));
+    assert_eq!(record(FIRST), (ExerciseState::Done, 5));
+    assert_eq!(record(SECOND), (ExerciseState::Done, 9), "nothing that is known is forgotten");
+    assert_eq!(record(THIRD), (ExerciseState::Tried, 2));
     assert_eq!((read(&here, &aside), read(&here, &aside_two)), (of(&one), of(&two)));
     // Once more there is nothing to do.
     let before = read(&here, PROGRESS);
@@ -190,14 +202,18 @@ fn the_learner_s_own_files_speak_for_themselves_when_the_progress_is_gone() {
     let restored = progress(&here);
     assert_eq!(restored.exercises.len(), 3);
     let solved = &restored.exercises[FIRST];
-    assert_eq!((solved.state, solved.attempts), (State::Done, 1));
+    assert_eq!((solved.state, solved.attempts), (ExerciseState::Done, 1));
     assert!(!solved.solved_by.is_empty() && solved.prediction.len() == 3);
     // What a record says already is not weakened by what lies on the desk.
-    put(&here, PROGRESS, &of(&[(wrong, State::Done, 4), (torn, State::Skipped, 0)]));
+    put(
+        &here,
+        PROGRESS,
+        &of(&[(wrong, ExerciseState::Done, 4), (torn, ExerciseState::Skipped, 0)]),
+    );
     let (_, said, _) = learn(&["--repair"], &here, "");
     assert!(said.contains("geri yüklenen kayıt: 1, zaten yerinde olan: 2"), "{said}");
-    assert_eq!(progress(&here).state(wrong), State::Done);
-    assert_eq!(progress(&here).state(torn), State::Skipped);
+    assert_eq!(progress(&here).state(wrong), ExerciseState::Done);
+    assert_eq!(progress(&here).state(torn), ExerciseState::Skipped);
 }
 
 #[test]
@@ -283,21 +299,25 @@ fn to_begin_again_is_asked_twice_and_keeps_what_was_there() {
 fn a_pass_offers_the_next_exercise_and_asking_is_no_attempt() {
     let here = place("next");
     put(&here, &desk(THIRD, "answer.ron"), shelved(THIRD, "solution.ron"));
-    put(&here, PROGRESS, &of(&[("14-f-dalgalanmaya-sabir", State::Skipped, 0)]));
+    put(&here, PROGRESS, &of(&[("14-f-dalgalanmaya-sabir", ExerciseState::Skipped, 0)]));
     let next = "15-a-ucun-altina-inmeden";
     let (code, said, told) = learn(&["14-c", "--line"], &here, "v\n\nçözüm\n");
     assert_eq!(code, 0, "{told}");
     assert_eq!(said.matches(&format!("sıradaki: n · {next}")).count(), 3, "{said}");
     assert!(said.contains(shelved(THIRD, "solution.ron").trim()), "{said}");
     let record = &progress(&here).exercises[THIRD];
-    assert_eq!((record.state, record.attempts), (State::Done, 0), "nothing was saved meanwhile");
+    assert_eq!(
+        (record.state, record.attempts),
+        (ExerciseState::Done, 0),
+        "nothing was saved meanwhile"
+    );
     // The next one is laid out and judged; the exit code is that of the last verdict.
-    let open = of(&[("05-b-olay-kayboldu", State::Tried, 1)]);
+    let open = of(&[("05-b-olay-kayboldu", ExerciseState::Tried, 1)]);
     let rest = embedded_assets::exercise_ids()
         .into_iter()
         .filter(|id| !matches!(*id, "05-b-olay-kayboldu"));
     let mut all = parse(PROGRESS, &open).value.unwrap();
-    rest.for_each(|id| all.of(id).state = State::Done);
+    rest.for_each(|id| all.of(id).state = ExerciseState::Done);
     put(&here, PROGRESS, &all.to_text());
     let (code, said, told) = learn(&["14-c", "--line"], &here, "next\nn\nq\n");
     assert_eq!(code, 1, "{told}");

@@ -1,9 +1,9 @@
 //! Names that a reader types have an English form, and both are understood: bookmarks, questions.
 
 use prova::course::embedded_assets;
-use prova::course::exercise_schema::spoken;
-use prova::course::grading::{Work, work};
-use prova::course::scenario_translations::{Texts, bookmark_names};
+use prova::course::exercise_schema::localized_exercise;
+use prova::course::grading::{Submission, load_submission};
+use prova::course::scenario_translations::{ScenarioTranslations, bookmark_names};
 use prova::dashboard::app::DisplayOptions;
 use prova::scenario::source::Texts as Files;
 use prova::scenario::{Overrides, load};
@@ -21,10 +21,11 @@ fn every_bookmark_that_travels_with_the_program_has_an_english_name() {
     let paths = scenarios.chain(embedded_assets::exercise_ids().into_iter().flat_map(files));
     let has_some =
         |path: &String| embedded_assets::text(path).is_some_and(|text| text.contains("bookmarks:"));
-    let (english, mut missing, mut seen) = (Texts::of(Lang::En), Vec::new(), 0);
+    let (english, mut missing, mut seen) = (ScenarioTranslations::of(Lang::En), Vec::new(), 0);
     for path in paths.filter(has_some) {
-        let mut plan =
-            load(&[&path], &Overrides::default(), &embedded_assets::Shelf).value.expect(&path);
+        let mut plan = load(&[&path], &Overrides::default(), &embedded_assets::EmbeddedSources)
+            .value
+            .expect(&path);
         let turkish = plan.bookmarks.clone();
         english.put_into(&mut plan);
         for (before, after) in turkish.iter().zip(&plan.bookmarks) {
@@ -60,8 +61,8 @@ fn a_bookmark_is_shown_in_the_language_and_found_in_both() {
 #[test]
 fn every_question_has_an_english_name_and_a_file_may_use_either() {
     for id in embedded_assets::exercise_ids() {
-        let both =
-            [Lang::Tr, Lang::En].map(|lang| spoken(id, lang).and_then(|it| it.value).expect(id));
+        let both = [Lang::Tr, Lang::En]
+            .map(|lang| localized_exercise(id, lang).and_then(|it| it.value).expect(id));
         let english = &both[1];
         if english.questions.is_empty() {
             continue;
@@ -77,8 +78,9 @@ fn every_question_has_an_english_name_and_a_file_may_use_either() {
         let solution =
             embedded_assets::text(&embedded_assets::path_of(id, "solution.ron")).expect(id);
         let answers = |place: usize, text: &str| {
-            let read = work(&both[place], "a.ron", &Files::new().with("a.ron", text)).value;
-            let Some(Work::Answers(answers)) = read else { panic!("{id}: {text}") };
+            let read =
+                load_submission(&both[place], "a.ron", &Files::new().with("a.ron", text)).value;
+            let Some(Submission::Answers(answers)) = read else { panic!("{id}: {text}") };
             answers
         };
         let translated = english.with_own_names(solution);

@@ -1,7 +1,7 @@
 //! The guided path: one key leads through the course, and nothing is answered before it is asked.
 
-use prova::course::lesson_steps::{Step, lesson};
-use prova::course::{Progress, State, embedded_assets};
+use prova::course::lesson_steps::{LessonStep, load_lesson};
+use prova::course::{ExerciseState, LearnerProgress, embedded_assets};
 use prova::dashboard::app::{App, DisplayOptions, Effect};
 use prova::dashboard::lesson_card::LessonCard;
 use prova::kernel::Span;
@@ -11,7 +11,7 @@ use crate::stage::{keys, open, screen_text, settle};
 
 fn begin(chapter: Option<&str>, size: (u16, u16)) -> App {
     let mut app =
-        App::new(DisplayOptions { size, ..DisplayOptions::default() }, Progress::default());
+        App::new(DisplayOptions { size, ..DisplayOptions::default() }, LearnerProgress::default());
     app.resume_course(chapter);
     app
 }
@@ -83,8 +83,8 @@ fn a_translation_has_the_steps_of_its_chapter() {
     for path in embedded_assets::chapters() {
         let id = path.trim_start_matches("book/src/").trim_end_matches(".md");
         let [turkish, english] = [Lang::Tr, Lang::En].map(|lang| {
-            let steps = lesson(id, lang).expect("a chapter").expect("it is read").steps;
-            let kept = steps.iter().filter(|step| !matches!(step, Step::Read(_)));
+            let steps = load_lesson(id, lang).expect("a chapter").expect("it is read").steps;
+            let kept = steps.iter().filter(|step| !matches!(step, LessonStep::Read(_)));
             kept.map(std::mem::discriminant).collect::<Vec<_>>()
         });
         assert_eq!(turkish, english, "{id}");
@@ -117,19 +117,20 @@ fn the_run_plays_in_seconds_and_then_the_guess_stands_beside_the_result() {
 #[test]
 fn a_new_session_resumes_with_the_quiz_results_of_the_last() {
     let mut app = begin(Some("01-orkestra-sefi"), (80, 24));
-    let steps = lesson("01-orkestra-sefi", Lang::Tr).expect("it").expect("it").steps;
-    let place = steps.iter().position(|step| matches!(step, Step::Question(_))).expect("a quiz");
-    let Step::Question(question) = &steps[place] else { unreachable!() };
+    let steps = load_lesson("01-orkestra-sefi", Lang::Tr).expect("it").expect("it").steps;
+    let place =
+        steps.iter().position(|step| matches!(step, LessonStep::Question(_))).expect("a quiz");
+    let LessonStep::Question(question) = &steps[place] else { unreachable!() };
     let right = (1..10).map(|it| it.to_string()).find(|it| question.accepts(it)).expect("a choice");
     keys(&mut app, &format!("g {} enter", "down ".repeat(place - 1)));
-    let Step::Exercise(skipped) = &steps[place - 1] else { panic!("an exercise") };
+    let LessonStep::Exercise(skipped) = &steps[place - 1] else { panic!("an exercise") };
     keys(&mut app, "x");
-    assert_eq!(app.progress().state(skipped), State::Skipped);
+    assert_eq!(app.progress().state(skipped), ExerciseState::Skipped);
     assert!(!card(&mut app).paragraphs().join(" ").contains(&question.why));
     keys(&mut app, &format!("{right} enter"));
     assert!(screen_text(&mut app).contains("● Doğru"));
     let stored = app.unsaved_lessons().expect("a change").to_text();
-    let mut later = App::new(DisplayOptions::default(), Progress::default());
+    let mut later = App::new(DisplayOptions::default(), LearnerProgress::default());
     later
         .set_lessons(prova::course::lesson_progress::LessonProgress::parse(&stored).expect("read"));
     later.resume_course(None);
@@ -178,7 +179,8 @@ fn the_passage_beside_the_chart_withholds_the_answer_of_an_open_prediction() {
 #[test]
 fn the_first_use_of_a_term_in_a_chapter_has_its_english_term() {
     let id = "17-kampanya-gunu";
-    let steps = |lang| format!("{:?}", lesson(id, lang).expect("a chapter").expect("read").steps);
+    let steps =
+        |lang| format!("{:?}", load_lesson(id, lang).expect("a chapter").expect("read").steps);
     let beside = format!("{:?}", prova::course::chapter(id).and_then(|loaded| loaded.value));
     for text in [steps(Lang::Tr), beside] {
         assert_eq!(text.matches("denetleyicinin (controller) adı").count(), 1, "{text}");

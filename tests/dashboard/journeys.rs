@@ -4,7 +4,7 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use prova::course::Progress;
+use prova::course::LearnerProgress;
 use prova::dashboard::app::{App, DisplayOptions, Opened};
 use prova::dashboard::key_press::{Key, Press, line_of_keys};
 use prova::kernel::{Digest, SimTime, Span};
@@ -22,7 +22,7 @@ fn large() -> (Arc<Plan>, App) {
     let (name, text) = ("b.ron".to_owned(), Some(text.to_owned()));
     let mut app = App::new(
         DisplayOptions { size: (160, 24), ..DisplayOptions::default() },
-        Progress::default(),
+        LearnerProgress::default(),
     );
     app.open(Opened { name, text, plan: plan.clone(), lesson: None }).expect("a checked plan");
     (plan, app)

@@ -82,7 +82,7 @@ fn golden_screens_of_what_lies_over_a_view() {
         keys(&mut app, line);
         insta::assert_snapshot!(format!("over-{name}"), screen_text(&mut app));
     }
-    let mut home = App::new(DisplayOptions::default(), prova::course::Progress::default());
+    let mut home = App::new(DisplayOptions::default(), prova::course::LearnerProgress::default());
     insta::assert_snapshot!("home", screen_text(&mut home));
     let mut huge =
         open("node-failure", DisplayOptions { size: (160, 45), ..DisplayOptions::default() });

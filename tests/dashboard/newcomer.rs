@@ -1,8 +1,8 @@
 //! What a learner sees and types in the course on a screen of 80 columns and 24 rows.
 
 use prova::course::exercise_attempt::MORE_SEEDS;
-use prova::course::lesson_steps::{Step, lesson};
-use prova::course::{Progress, exercise};
+use prova::course::lesson_steps::{LessonStep, load_lesson};
+use prova::course::{LearnerProgress, exercise};
 use prova::dashboard::app::{App, DisplayOptions, Effect, News};
 use prova::dashboard::plain_text_renderer::sentences;
 use prova::texts::Lang;
@@ -19,14 +19,14 @@ fn start_of(id: &str) -> String {
 }
 
 fn chapter(id: &str) -> App {
-    let mut app = App::new(small(), Progress::default());
+    let mut app = App::new(small(), LearnerProgress::default());
     app.resume_course(Some(id));
     app
 }
 
 /// Goes to the first step of a chapter that fits.
-fn at_step(id: &str, fits: impl Fn(&Step) -> bool) -> App {
-    let steps = lesson(id, Lang::Tr).expect("a chapter").expect("it is read").steps;
+fn at_step(id: &str, fits: impl Fn(&LessonStep) -> bool) -> App {
+    let steps = load_lesson(id, Lang::Tr).expect("a chapter").expect("it is read").steps;
     let mut app = chapter(id);
     let place = steps.iter().position(fits).expect("the step");
     keys(&mut app, &format!("g {} enter", "down ".repeat(place)));
@@ -37,7 +37,7 @@ fn at_step(id: &str, fits: impl Fn(&Step) -> bool) -> App {
 fn luck_is_not_blamed_for_a_rule_that_fails_on_every_seed() {
     let ids = prova::course::embedded_assets::exercise_ids();
     let id = ids.iter().find(|id| id.starts_with("04-b")).expect("the exercise");
-    let mut app = App::new(small(), Progress::default());
+    let mut app = App::new(small(), LearnerProgress::default());
     app.sit(id).expect("an exercise");
     save(&mut app, id, &start_of(id), 1);
     let text = sentences(&app.screen()).join("\n");
@@ -74,7 +74,8 @@ fn the_page_keys_scroll_the_task_and_the_bar_names_the_arrows_and_kubectl() {
 
 #[test]
 fn an_incident_is_marked_on_its_card_in_the_overview_and_in_the_list() {
-    let is_incident = |step: &Step| matches!(step, Step::Exercise(id) if id.starts_with("03-x"));
+    let is_incident =
+        |step: &LessonStep| matches!(step, LessonStep::Exercise(id) if id.starts_with("03-x"));
     let mut app = at_step("03-bir-podun-dogusu", is_incident);
     assert!(screen_text(&mut app).contains("· Vaka: "));
     keys(&mut app, "esc");
@@ -106,7 +107,8 @@ fn typing_closes_the_hint_and_the_next_incident_has_a_fresh_terminal() {
 
 #[test]
 fn a_result_shows_the_moment_of_its_outcome() {
-    let is_result = |step: &Step| matches!(step, Step::Watch(it) if it.answers.is_some());
+    let is_result =
+        |step: &LessonStep| matches!(step, LessonStep::WatchStep(it) if it.answers.is_some());
     let mut app = at_step("04-kapidaki-uc-bekci", is_result);
     keys(&mut app, "enter");
     let text = screen_text(&mut app);

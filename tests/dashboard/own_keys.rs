@@ -1,6 +1,6 @@
 //! Keys of a reader's own: they do the thing, and every place that names a key names them.
 
-use prova::course::Progress;
+use prova::course::LearnerProgress;
 use prova::dashboard::app::{App, DisplayOptions, Effect};
 use prova::dashboard::key_bindings_parser::parse;
 use prova::dashboard::key_press::{Key, Press};
@@ -73,7 +73,7 @@ fn bar_help_palette_and_sentences_show_own_keys() {
 
 #[test]
 fn lists_are_read_with_own_keys_and_questions_with_their_fixed_ones() {
-    let mut app = App::new(DisplayOptions::default(), Progress::default());
+    let mut app = App::new(DisplayOptions::default(), LearnerProgress::default());
     own(&mut app);
     let said = plain_text_renderer::sentences(&app.screen()).join("\n");
     assert!(said.contains("p oynatır, ö sonraki olaya gider, F nedenini"), "{said}");

@@ -3,7 +3,7 @@
 
 use std::sync::Arc;
 
-use prova::course::Progress;
+use prova::course::LearnerProgress;
 use prova::dashboard::app::{App, DisplayOptions, Effect, Opened};
 use prova::kernel::Digest;
 use prova::lab::{Options, Run};
@@ -29,7 +29,7 @@ fn named(names: &[&str], overrides: &Overrides) -> (Plan, Written) {
 }
 
 fn opened(plan: Plan, Written { name, text }: Written) -> App {
-    let mut app = App::new(DisplayOptions::default(), Progress::default());
+    let mut app = App::new(DisplayOptions::default(), LearnerProgress::default());
     let (plan, text) = (Arc::new(plan), Some(text));
     app.open(Opened { name, text, plan, lesson: None }).expect("a checked plan is built");
     app

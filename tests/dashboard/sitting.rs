@@ -3,11 +3,11 @@
 //! The host is played here, without threads: what it would tell is told at once.
 
 use prova::course::embedded_assets;
-use prova::course::embedded_assets::Desk;
-use prova::course::exercise_attempt::{MORE_SEEDS, attempt, on_seed};
-use prova::course::exercise_schema::spoken;
-use prova::course::grading::shelved;
-use prova::course::{Progress, State, exercise, work};
+use prova::course::embedded_assets::WorkspaceSources;
+use prova::course::exercise_attempt::{MORE_SEEDS, attempt, grade_with_seed};
+use prova::course::exercise_schema::localized_exercise;
+use prova::course::grading::load_embedded;
+use prova::course::{ExerciseState, LearnerProgress, exercise, load_submission};
 use prova::dashboard::app::{App, DisplayOptions, Effect, News};
 use prova::dashboard::plain_text_renderer::sentences;
 use prova::kernel::SimTime;
@@ -20,12 +20,13 @@ use crate::stage::{keys, screen_text, settle};
 /// The dashboard with an exercise open, whose file holds a text of the shelf; the further seeds are
 /// still to come.
 pub(crate) fn sit(id: &str, file: &str, look: DisplayOptions) -> App {
-    let mut app = App::new(look, Progress::default());
+    let mut app = App::new(look, LearnerProgress::default());
     app.sit(id).expect("an exercise");
     assert_eq!(app.effects(), [Effect::Sit(id.to_owned())]);
-    let exercise = spoken(id, look.lang).and_then(|loaded| loaded.value).expect("an exercise");
+    let exercise =
+        localized_exercise(id, look.lang).and_then(|loaded| loaded.value).expect("an exercise");
     let shelved = |file: &str| embedded_assets::text(&embedded_assets::path_of(id, file));
-    let text = match (exercise.has_stage(), file, exercise.files.first()) {
+    let text = match (exercise.has_hidden_scenario(), file, exercise.files.first()) {
         (true, "start.ron", _) => exercise.start_text(),
         (true, _, Some(first)) => shelved(&format!("solution/{first}"))
             .map_or_else(|| exercise.start_text(), str::to_owned),
@@ -39,14 +40,16 @@ pub(crate) fn sit(id: &str, file: &str, look: DisplayOptions) -> App {
 /// What the host does on a save, up to so many further seeds.
 pub(crate) fn save(app: &mut App, id: &str, text: &str, seeds: usize) {
     let lang = app.look().lang;
-    let exercise = spoken(id, lang).and_then(|loaded| loaded.value).expect("an exercise");
+    let exercise =
+        localized_exercise(id, lang).and_then(|loaded| loaded.value).expect("an exercise");
     app.news(News::Judging);
     let disk = exercise
         .handouts()
         .into_iter()
         .fold(Texts::new(), |disk, (name, text)| disk.with(name, text));
     let disk = disk.with(exercise.desk_file(), text);
-    let loaded = work(&exercise, &exercise.desk_file(), &Desk { disk: &disk });
+    let loaded =
+        load_submission(&exercise, &exercise.desk_file(), &WorkspaceSources { disk: &disk });
     let wrong = prova::course::ron_loader::errors(&loaded, lang);
     let Some(own) = loaded.value else {
         app.news(News::Wrong(wrong));
@@ -57,7 +60,7 @@ pub(crate) fn save(app: &mut App, id: &str, text: &str, seeds: usize) {
     app.news(News::Judged { text: text.to_owned(), attempt: Box::new(tried), saved: true });
     settle(app);
     for seed in MORE_SEEDS.filter(|_| more).take(seeds) {
-        let lines = on_seed(&exercise, &own, seed, lang).expect("judged");
+        let lines = grade_with_seed(&exercise, &own, seed, lang).expect("judged");
         app.news(News::Seed { seed, lines });
     }
 }
@@ -169,7 +172,7 @@ fn a_prediction_opens_the_run_and_is_written_into_the_learners_own_file() {
     // What was wrong is still to be found: the run is open.
     assert!(text.contains("12 s: doğrusu daha büyük") && !text.contains("olan 35"), "{text}");
     let record = &app.progress().exercises[id];
-    assert_eq!((record.attempts, record.state), (1, State::Tried));
+    assert_eq!((record.attempts, record.state), (1, ExerciseState::Tried));
     assert_eq!(
         (record.prediction["tahliye"].as_str(), record.first["hazir"].as_str()),
         ("350", "12")
@@ -198,7 +201,7 @@ fn what_is_done_on_the_map_can_be_written_into_the_learners_file() {
     let text = written.expect("a text to write");
     assert!(text.contains("4900ms") && text.contains("crash(kubelet(\"n1\"))"), "{text}");
     save(&mut app, id, &text, 20);
-    assert_eq!(app.progress().state(id), State::Done, "{text}");
+    assert_eq!(app.progress().state(id), ExerciseState::Done, "{text}");
     // Where the steps are the difficulty, nothing is offered.
     let mut app = sit("14-b-alarmi-kisalt", "start.ron", DisplayOptions::default());
     keys(&mut app, "tab : eylem space crash(node(\"n1\")) enter");
@@ -297,7 +300,7 @@ fn a_solution_is_done_after_all_seeds_and_then_shown() {
     let solution =
         embedded_assets::text(&embedded_assets::path_of(id, "solution.ron")).expect("a solution");
     save(&mut app, id, solution, 20);
-    assert_eq!(app.progress().state(id), State::Done);
+    assert_eq!(app.progress().state(id), ExerciseState::Done);
     assert_eq!(app.progress().exercises[id].seeds, 20);
     assert!(said(&mut app).contains("geçti: 20/20 tohum"));
     keys(&mut app, "s");
@@ -351,7 +354,7 @@ fn a_lucky_solution_is_compared_with_a_seed_that_passes() {
     // The solution's verdict, told as if seed 13 had failed: chance cannot be had on demand.
     let id = "14-b-alarmi-kisalt";
     let exercise = exercise(id).and_then(|loaded| loaded.value).expect("an exercise");
-    let own = shelved(&exercise, "solution.ron").value.expect("a solution");
+    let own = load_embedded(&exercise, "solution.ron").value.expect("a solution");
     let tried = attempt(&exercise, own, Lang::Tr).expect("judged");
     let mut lines = tried.verdict.lines.clone();
     lines[1].held = false;
@@ -360,14 +363,14 @@ fn a_lucky_solution_is_compared_with_a_seed_that_passes() {
     let text = embedded_assets::text(&embedded_assets::path_of(id, "solution.ron"))
         .expect("a text")
         .to_owned();
-    let mut app = App::new(DisplayOptions::default(), Progress::default());
+    let mut app = App::new(DisplayOptions::default(), LearnerProgress::default());
     app.sit(id).expect("an exercise");
     app.news(News::Judged { text, attempt: Box::new(tried), saved: true });
     for seed in MORE_SEEDS {
         let lines = if seed == 13 { lines.clone() } else { Vec::new() };
         app.news(News::Seed { seed, lines });
     }
-    assert_eq!(app.progress().state(id), State::Tried);
+    assert_eq!(app.progress().state(id), ExerciseState::Tried);
     let text = said(&mut app);
     assert!(text.contains("13 numaralı tohumda tutmadı"), "{text}");
     keys(&mut app, "f");
@@ -383,7 +386,7 @@ fn every_exercise_opens_at_every_size_with_every_file() {
         let loaded = exercise(id).and_then(|loaded| loaded.value).expect("an exercise");
         if loaded.program.is_some() {
             // A program is written, compiled and played on the command line.
-            let refused = App::new(DisplayOptions::default(), Progress::default()).sit(id);
+            let refused = App::new(DisplayOptions::default(), LearnerProgress::default()).sit(id);
             assert!(refused.is_err_and(|why| why.contains(&format!("prova learn {id}"))));
             continue;
         }
@@ -394,10 +397,15 @@ fn every_exercise_opens_at_every_size_with_every_file() {
                 assert!(!screen_text(&mut app).is_empty());
             }
             keys(&mut app, "g 1 2 tab tab tab l esc h esc");
-            let done = exercise(id).and_then(|it| it.value).is_some_and(|it| !it.has_seeds());
-            let wanted = if done && file == "solution.ron" { State::Done } else { State::Tried };
+            let done =
+                exercise(id).and_then(|it| it.value).is_some_and(|it| !it.needs_more_seeds());
+            let wanted = if done && file == "solution.ron" {
+                ExerciseState::Done
+            } else {
+                ExerciseState::Tried
+            };
             let open = app.progress().exercises[id].attempts == 0;
-            let wanted = if open { State::New } else { wanted };
+            let wanted = if open { ExerciseState::New } else { wanted };
             assert_eq!(app.progress().state(id), wanted, "{id} {file}");
         }
     }
@@ -416,9 +424,9 @@ fn the_reasons_of_right_answers_come_into_sight() {
 fn before_the_first_attempt_a_repair_opens_at_the_top_of_its_task() {
     let id = "14-b-alarmi-kisalt";
     let exercise = exercise(id).and_then(|loaded| loaded.value).expect("an exercise");
-    let own = shelved(&exercise, "start").value.expect("its start");
+    let own = load_embedded(&exercise, "start").value.expect("its start");
     let attempt = Box::new(attempt(&exercise, own, Lang::Tr).expect("judged"));
-    let mut app = App::new(DisplayOptions::default(), Progress::default());
+    let mut app = App::new(DisplayOptions::default(), LearnerProgress::default());
     app.sit(id).expect("an exercise");
     app.news(News::Judged { text: exercise.start_text(), attempt, saved: false });
     settle(&mut app);
@@ -430,8 +438,9 @@ fn before_the_first_attempt_a_repair_opens_at_the_top_of_its_task() {
 #[test]
 fn a_failed_check_of_several_parts_names_the_object_of_the_part_that_failed() {
     let exercise = exercise("10-x-kesilmeyen-faturalar").and_then(|it| it.value).expect("it");
-    let own = shelved(&exercise, "start").value.expect("its start");
-    let lines = prova::course::judge(&exercise, &own, None, Lang::En).expect("judged").lines;
+    let own = load_embedded(&exercise, "start").value.expect("its start");
+    let lines =
+        prova::course::grade_submission(&exercise, &own, None, Lang::En).expect("judged").lines;
     let line = lines.iter().find(|line| line.name == "yenilenir").expect("the check");
     assert!(line.seen.starts_with("rolled_out(deployment/fatura)"), "{line:?}");
     assert_eq!(line.object.as_deref(), Some("deployment/fatura"));

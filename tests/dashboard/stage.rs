@@ -3,8 +3,8 @@
 use std::collections::BTreeMap;
 
 use prova::api::Kind;
-use prova::course::Progress;
-use prova::course::scenario_translations::Texts;
+use prova::course::LearnerProgress;
+use prova::course::scenario_translations::ScenarioTranslations;
 use prova::dashboard::app::{App, DisplayOptions, Opened};
 use prova::dashboard::key_press::line_of_keys;
 use prova::dashboard::page_model::{Block, Page, Target};
@@ -32,7 +32,7 @@ pub(crate) fn open(name: &str, look: DisplayOptions) -> App {
     let file = format!("scenarios/{name}.ron");
     let text = common::Files.read(&file).ok();
     let mut plan = std::sync::Arc::unwrap_or_clone(common::plan(name));
-    Texts::of(look.lang).put_into(&mut plan);
+    ScenarioTranslations::of(look.lang).put_into(&mut plan);
     opened(file, text, std::sync::Arc::new(plan), look)
 }
 
@@ -47,7 +47,7 @@ fn opened(
     plan: std::sync::Arc<Plan>,
     look: DisplayOptions,
 ) -> App {
-    let mut app = App::new(look, Progress::default());
+    let mut app = App::new(look, LearnerProgress::default());
     app.open(Opened { name: file, text, plan, lesson: None }).expect("a checked plan is built");
     app
 }

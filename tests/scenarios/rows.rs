@@ -8,7 +8,7 @@
 use std::collections::BTreeMap;
 use std::path::Path;
 
-use prova::course::topic_to_run_table::{self, Row};
+use prova::course::topic_to_run_table::{self, TopicRow};
 use prova::scenario::source::Sources as _;
 
 /// How many rows table A of the course has.
@@ -33,8 +33,8 @@ pub(crate) fn hold(played: &Played) {
     assert!(known == table, "tests/rows.md is old:\n{}", news.join("\n"));
 }
 
-fn table(rows: &[Row], played: &Played) -> String {
-    let (prose, shown): (Vec<&Row>, Vec<&Row>) =
+fn table(rows: &[TopicRow], played: &Played) -> String {
+    let (prose, shown): (Vec<&TopicRow>, Vec<&TopicRow>) =
         rows.iter().partition(|own| own.scenario.is_empty());
     let mut lines = vec![
         "# What the course notes name".to_owned(),
@@ -43,7 +43,7 @@ fn table(rows: &[Row], played: &Played) -> String {
         format!("\n## Shown by a run: {} of {COUNT}\n", shown.len()),
         "| id | what | scenario | expectation | held |\n|---|---|---|---|---|".to_owned(),
     ];
-    for Row { id, name, scenario, shows, .. } in shown {
+    for TopicRow { id, name, scenario, shows, .. } in shown {
         let found = played.get(&(scenario.clone(), shows.clone())).filter(|_| !shows.is_empty());
         let Some((word, true)) = found else {
             panic!("{id}: {scenario} does not show “{shows}”")

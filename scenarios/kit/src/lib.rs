@@ -4,7 +4,7 @@
 //! program thinks as long as it likes; for the cluster no time passes. What it answers becomes a step
 //! of a scenario, so that the run can be played again without the program.
 //!
-//! There are two parts to play: a controller ([`Reconcile`], [`control`]) and a plugin of the
+//! There are two parts to play: a controller ([`Reconcile`], [`run_controller`]) and a plugin of the
 //! scheduler ([`Score`], [`place`]). Whatever the program prints besides is shown on the screen.
 //!
 //! Nothing is imported: the first build takes a second, and needs no network.

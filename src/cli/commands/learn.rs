@@ -4,7 +4,7 @@ use std::io::IsTerminal as _;
 
 use clap::ArgMatches;
 
-use crate::course::learner_progress::{Progress, State};
+use crate::course::learner_progress::{ExerciseState, LearnerProgress};
 use crate::course::{embedded_assets, exercise_author_checks};
 use crate::scenario::did_you_mean::nearest;
 use crate::scenario::limits;
@@ -149,8 +149,8 @@ fn dispatch(args: &LearnArgs, screen: &mut CliScreen) -> Result<CliExit, CliExit
     };
     let exercise = load_exercise(id, screen)?;
     if args.skip {
-        if progress.state(id) != State::Done {
-            progress.of(id).state = State::Skipped;
+        if progress.state(id) != ExerciseState::Done {
+            progress.of(id).state = ExerciseState::Skipped;
         }
         learner_workspace::save_record(&progress, id).map_err(|error| error.report(screen))?;
         screen.line(&Course::WasSkipped.fill(screen.lang, &[("id", id)]));
@@ -214,12 +214,13 @@ fn is_terminal() -> bool {
 /// Finds an exercise by id or unique prefix. Without one, returns the next open exercise.
 fn select_exercise(
     prefix: Option<&str>,
-    progress: &Progress,
+    progress: &LearnerProgress,
     screen: &mut CliScreen,
 ) -> Result<Option<&'static str>, CliExit> {
     let ids = embedded_assets::exercise_ids();
     let Some(prefix) = prefix else {
-        let is_open = |id: &&str| !matches!(progress.state(id), State::Done | State::Skipped);
+        let is_open =
+            |id: &&str| !matches!(progress.state(id), ExerciseState::Done | ExerciseState::Skipped);
         return Ok(ids.into_iter().find(is_open));
     };
     let exact = ids.iter().find(|id| **id == prefix);
@@ -253,7 +254,7 @@ fn exercises_with_prefix(
 ) -> Result<Vec<&'static str>, CliExit> {
     let mut ids = embedded_assets::exercise_ids();
     let is_custom =
-        |id: &&str| embedded_assets::is_own(&embedded_assets::path_of(id, "exercise.ron"));
+        |id: &&str| embedded_assets::is_custom(&embedded_assets::path_of(id, "exercise.ron"));
     match prefix {
         Some(prefix) => ids.retain(|id| id.starts_with(prefix)),
         None if ids.iter().any(is_custom) => ids.retain(is_custom),
@@ -261,7 +262,7 @@ fn exercises_with_prefix(
     }
     if ids.is_empty() {
         // This reports the error and suggests similar ids.
-        select_exercise(prefix, &Progress::default(), screen)?;
+        select_exercise(prefix, &LearnerProgress::default(), screen)?;
     }
     Ok(ids)
 }
@@ -275,7 +276,7 @@ fn verify_all(args: &LearnArgs, screen: &mut CliScreen) -> Result<CliExit, CliEx
         return Err(CliExit::Usage);
     }
     let ids = exercises_with_prefix(args.id.as_deref(), screen)?;
-    let mut errors = exercise_author_checks::own_lessons(screen.lang);
+    let mut errors = exercise_author_checks::verify_custom_lessons(screen.lang);
     errors.extend(exercise_author_checks::verify(&ids, seeds, screen.lang));
     for text in &errors {
         screen.line(text);

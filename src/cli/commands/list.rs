@@ -4,7 +4,7 @@ use clap::ArgMatches;
 use serde_json::{Value, json};
 
 use crate::course::embedded_assets;
-use crate::course::scenario_translations::Texts;
+use crate::course::scenario_translations::ScenarioTranslations;
 use crate::texts::cli::Help;
 use crate::texts::minor_commands::Commands;
 use crate::texts::{Key as _, Lang};
@@ -22,7 +22,7 @@ fn define(lang: Lang, names: (&'static str, &'static str)) -> clap::Command {
 }
 
 fn run(matches: &ArgMatches, screen: &mut CliScreen) -> CliExit {
-    let texts = Texts::of(screen.lang);
+    let texts = ScenarioTranslations::of(screen.lang);
     let mut scenarios = embedded_assets::scenarios();
     scenarios.sort();
     for (_, title) in &mut scenarios {

@@ -186,7 +186,7 @@ fn read_builtin_scenario(
         screen.error(&format!("{}: {text}", Talk::Error.text(screen.lang)));
         return Err(CliExit::Io);
     };
-    let loaded = load(&[path.as_str()], &Overrides::default(), &embedded_assets::Shelf);
+    let loaded = load(&[path.as_str()], &Overrides::default(), &embedded_assets::EmbeddedSources);
     let folder = path.rsplit_once('/').map_or("", |(folder, _)| folder);
     let siblings = loaded.files.iter().filter_map(|file| {
         let name = file.name.strip_prefix(folder)?.trim_start_matches('/');

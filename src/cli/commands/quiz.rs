@@ -6,9 +6,9 @@ use std::io::{BufRead as _, IsTerminal as _};
 
 use clap::ArgMatches;
 
-use crate::course::chapter::chapter_in;
-use crate::course::lesson_progress::{LessonProgress, Outcome};
-use crate::course::quiz::{Quiz, QuizKind, of_chapter, spoken};
+use crate::course::chapter::localized_chapter;
+use crate::course::lesson_progress::{AnswerOutcome, LessonProgress};
+use crate::course::quiz::{Quiz, QuizKind, localized_quiz, of_chapter};
 use crate::course::ron_loader;
 use crate::texts::cli::Help;
 use crate::texts::course::Course;
@@ -42,7 +42,7 @@ fn run(matches: &ArgMatches, screen: &mut CliScreen) -> CliExit {
     let Some(id) = meant(input, &ids) else {
         return report_unknown_id(Course::NoQuiz, input, &ids, screen);
     };
-    let Some(loaded) = spoken(id, screen.lang) else {
+    let Some(loaded) = localized_quiz(id, screen.lang) else {
         return report_unknown_id(Course::NoQuiz, input, &ids, screen);
     };
     let errors = ron_loader::errors(&loaded, screen.lang);
@@ -76,7 +76,7 @@ fn list_quizzes(screen: &mut CliScreen) {
 fn run_quiz(id: &str, questions: &[Quiz], screen: &mut CliScreen) -> CliExit {
     let lang = screen.lang;
     let total = questions.len();
-    let parsed = chapter_in(id, lang).and_then(|loaded| loaded.value);
+    let parsed = localized_chapter(id, lang).and_then(|loaded| loaded.value);
     let title = parsed.map_or_else(|| id.to_owned(), |chapter| chapter.head.name(lang).to_owned());
     let args = [("title", title), ("count", total.to_string())];
     let head = screen.styled(&Course::QuizHead.fill(lang, &args), Paint::Bold);
@@ -92,7 +92,7 @@ fn run_quiz(id: &str, questions: &[Quiz], screen: &mut CliScreen) -> CliExit {
         let is_correct = print_feedback(question, &answer, screen);
         correct += usize::from(is_correct);
         if !answer.is_empty() {
-            progress.of(id).answered(&question.id, Outcome::of(is_correct));
+            progress.of(id).answered(&question.id, AnswerOutcome::of(is_correct));
         }
     }
     // A failed save is only reported: the quiz works in a read-only directory, and the score decides the

@@ -21,19 +21,20 @@ const EXTENSIONS: [&str; 7] = ["sh", "ron", "md", "yaml", "yml", "json", "rs"];
 /// Errors: the exit code, after reporting an unreadable file or an empty course.
 pub(in crate::cli) fn open(folder: &str, screen: &mut CliScreen) -> Result<(), CliExit> {
     let mut texts = OrderedMap::new();
-    for dir in embedded_assets::PLACES {
+    for dir in embedded_assets::COURSE_DIRS {
         if Path::new(folder).join(dir).is_dir() {
             read_dir_recursive(Path::new(folder), dir, &mut texts)
                 .map_err(|error| error.report(screen))?;
         }
     }
     if texts.is_empty() {
-        let args = [("folder", folder.to_owned()), ("places", embedded_assets::PLACES.join(", "))];
+        let args =
+            [("folder", folder.to_owned()), ("places", embedded_assets::COURSE_DIRS.join(", "))];
         let text = Course::NoCourse.fill(screen.lang, &args);
         screen.error(&format!("{}: {text}", Talk::Error.text(screen.lang)));
         return Err(CliExit::Io);
     }
-    embedded_assets::add_own(texts);
+    embedded_assets::set_custom_course(texts);
     Ok(())
 }
 

@@ -8,10 +8,12 @@ use std::path::Path;
 
 use serde_json::{Value, json};
 
-use crate::course::embedded_assets::{self, Desk};
+use crate::course::embedded_assets::{self, WorkspaceSources};
 use crate::course::exercise_attempt::{MORE_SEEDS, class_seeds, first_seed};
-use crate::course::exercise_revision::Revision;
-use crate::course::{Exercise, Work, judge, more_seeds, ron_loader, work};
+use crate::course::exercise_revision::RevisionStatus;
+use crate::course::{
+    Exercise, Submission, grade_extra_seeds, grade_submission, load_submission, ron_loader,
+};
 use crate::scenario::source::{ReadError, Sources};
 use crate::texts::version_compatibility::Compatibility;
 use crate::texts::{Key as _, Lang};
@@ -73,12 +75,12 @@ fn grade_exercise(exercise: &Exercise, class: Option<&str>, lang: Lang) -> Resul
         Ok(submission) => grade_readable_file(exercise, (&submission, revision), class, lang)?,
         Err(grade) => grade,
     };
-    let revision = if grade["result"] == "missing" { Revision::Current } else { revision };
+    let revision = if grade["result"] == "missing" { RevisionStatus::Current } else { revision };
     grade["changed"] =
-        json!((revision != Revision::Unknown).then_some(revision != Revision::Current));
+        json!((revision != RevisionStatus::Unknown).then_some(revision != RevisionStatus::Current));
     let reset_hint = Compatibility::ResetCommand.fill(lang, &[("id", &exercise.id)]);
     let remarks = revision.notice().map(|notice| vec![notice.text(lang), &reset_hint]);
-    let form = exercise.form_notice(&InputSources::new(lang));
+    let form = exercise.legacy_format_notice(&InputSources::new(lang));
     grade["remarks"] =
         json!(remarks.into_iter().flatten().chain(form.as_deref()).collect::<Vec<_>>());
     Ok(grade)
@@ -87,22 +89,22 @@ fn grade_exercise(exercise: &Exercise, class: Option<&str>, lang: Lang) -> Resul
 /// Grades a submission that loaded successfully.
 fn grade_readable_file(
     exercise: &Exercise,
-    (submission, revision): (&Work, Revision),
+    (submission, revision): (&Submission, RevisionStatus),
     class: Option<&str>,
     lang: Lang,
 ) -> Result<Value, String> {
-    let mut verdict = judge(exercise, submission, first_seed(exercise), lang)?;
-    revision.remove_blame(&mut verdict, lang);
+    let mut verdict = grade_submission(exercise, submission, first_seed(exercise), lang)?;
+    revision.neutralize_messages(&mut verdict, lang);
     let checks = verdict.lines.iter().map(|line| {
         json!({"name": line.name, "demand": line.demand, "held": line.held, "seen": line.seen})
     });
     let mut grade = json!({"checks": checks.collect::<Vec<_>>(), "unanswered": verdict.open});
     let mut passed = verdict.passed();
-    if passed && exercise.has_seeds() {
+    if passed && exercise.needs_more_seeds() {
         let hidden = class.map(|class| ("class_seeds", class_seeds(class, &exercise.id)));
         // Report only the count, so that the class's seeds stay hidden.
         for (name, seeds) in [("seeds", MORE_SEEDS)].into_iter().chain(hidden) {
-            let (pass_count, failure) = more_seeds(exercise, submission, seeds.clone())?;
+            let (pass_count, failure) = grade_extra_seeds(exercise, submission, seeds.clone())?;
             grade[name] = json!({"passed": pass_count, "of": seeds.count()});
             passed &= failure.is_none();
         }
@@ -112,7 +114,7 @@ fn grade_readable_file(
 }
 
 /// Errors: the grade for a missing or unreadable submission.
-fn read_submission(exercise: &Exercise, lang: Lang) -> Result<Work, Value> {
+fn read_submission(exercise: &Exercise, lang: Lang) -> Result<Submission, Value> {
     let invalid = |error: String| json!({"result": "invalid", "why": error});
     let program = exercise.program.as_ref().map(|_| learner_program_runner::source_path(exercise));
     let files = program.map_or_else(|| exercise.watched_files(), |source| vec![source]);
@@ -123,9 +125,10 @@ fn read_submission(exercise: &Exercise, lang: Lang) -> Result<Work, Value> {
         learner_program_runner::build_and_run(exercise, part, lang)
             .map_err(|(error, _)| invalid(error))?;
     }
-    let folder = format!("{}/{}/", embedded_assets::DESK, exercise.id);
+    let folder = format!("{}/{}/", embedded_assets::WORKSPACE_DIR, exercise.id);
     let disk = ExerciseDirSources { folder, disk: InputSources::new(lang) };
-    let loaded = work(exercise, &exercise.desk_file(), &Desk { disk: &disk });
+    let loaded =
+        load_submission(exercise, &exercise.desk_file(), &WorkspaceSources { disk: &disk });
     let errors = ron_loader::errors(&loaded, lang);
     loaded.value.ok_or_else(|| invalid(errors))
 }

@@ -7,11 +7,11 @@ use std::path::Path;
 use std::sync::Arc;
 use std::sync::atomic::Ordering;
 
-use crate::course::embedded_assets::Desk;
-use crate::course::exercise_revision::beside;
-use crate::course::grading_texts::Grading;
-use crate::course::incident_journal::{self, COMMAND_TAKES, LATEST, without_clock};
-use crate::course::{Exercise, Work, ron_loader, work};
+use crate::course::embedded_assets::WorkspaceSources;
+use crate::course::exercise_revision::workspace_path;
+use crate::course::grading_texts::GradingMessage;
+use crate::course::incident_journal::{self, COMMAND_DURATION, MAX_TIME, without_clock};
+use crate::course::{Exercise, Submission, load_submission, ron_loader};
 use crate::kernel::{SimTime, Span};
 use crate::lab::{KubectlSession, Options, Timeline};
 use crate::texts::Key as _;
@@ -56,10 +56,11 @@ impl<'e> ExerciseCluster<'e> {
         let (lang, disk) = (screen.lang, InputSources::new(screen.lang));
         // Read the journal first, so that `record` detects a change made before it is replayed.
         let journal = exercise.learner_text(&disk);
-        let loaded = work(exercise, &exercise.desk_file(), &Desk { disk: &disk });
+        let loaded =
+            load_submission(exercise, &exercise.desk_file(), &WorkspaceSources { disk: &disk });
         let plan = match &loaded.value {
-            Some(Work::Scenario(scenario)) => &scenario.0,
-            Some(Work::Answers(_)) => {
+            Some(Submission::Scenario(scenario)) => &scenario.0,
+            Some(Submission::Answers(_)) => {
                 let text = Incidents::NoCluster.fill(lang, &[("id", &exercise.id)]);
                 return Err(fail(screen, &text, CliExit::Usage));
             }
@@ -68,7 +69,7 @@ impl<'e> ExerciseCluster<'e> {
                 return Err(CliExit::Invalid);
             }
         };
-        let (clock, live) = (plan.until, Arc::new(incident_journal::live_plan(plan, LATEST)));
+        let (clock, live) = (plan.until, Arc::new(incident_journal::live_plan(plan, MAX_TIME)));
         let mut timeline = Timeline::new(live, Options { seed: None, observe: false })
             .map_err(|error| report_invalid_exercise(&error.to_string(), screen))?;
         timeline.seek(clock);
@@ -85,7 +86,8 @@ impl<'e> ExerciseCluster<'e> {
         }
         let (actions, now) = (self.timeline.actions(), self.timeline.run().now());
         let new = actions.iter().skip(self.recorded);
-        let text = incident_journal::extended(&self.journal, command, new, (self.clock, now));
+        let text =
+            incident_journal::append_requests(&self.journal, command, new, (self.clock, now));
         (self.clock, self.recorded) = (self.clock.max(now), actions.len());
         let file = self.exercise.desk_file();
         let unsaved = save_journal(&file, &self.journal, &text);
@@ -130,7 +132,7 @@ fn save_journal(file: &str, expected: &str, text: &str) -> std::io::Result<Optio
 
 /// Resolves a `-f` path against the current directory, then against the exercise's directory.
 pub(in crate::cli) fn resolve_manifest_path(exercise: &Exercise, name: &str) -> String {
-    let local = beside(exercise, name);
+    let local = workspace_path(exercise, name);
     if !Path::new(name).exists() && Path::new(&local).exists() { local } else { name.to_owned() }
 }
 
@@ -148,15 +150,29 @@ pub(in crate::cli) fn run_command(
         [first, rest @ ..] if first == "kubectl" || first == "k" => rest,
         _ => args,
     };
-    if cluster.clock >= LATEST {
-        return Ok(fail(screen, &incident_journal::too_late(lang), CliExit::Failed));
+    if cluster.clock >= MAX_TIME {
+        return Ok(fail(screen, &incident_journal::time_limit_message(lang), CliExit::Failed));
     }
     let (exit, duration) = match args {
-        [sleep, span @ ..] if sleep == "sleep" => match incident_journal::seconds(&span.concat()) {
-            Some(span) if span < LATEST.since(cluster.clock) => (CliExit::Success, span),
-            Some(_) => return Ok(fail(screen, &incident_journal::too_late(lang), CliExit::Usage)),
-            None => return Ok(fail(screen, Grading::NotATime.text(lang), CliExit::Usage)),
-        },
+        [sleep, span @ ..] if sleep == "sleep" => {
+            match incident_journal::parse_sleep_duration(&span.concat()) {
+                Some(span) if span < MAX_TIME.since(cluster.clock) => (CliExit::Success, span),
+                Some(_) => {
+                    return Ok(fail(
+                        screen,
+                        &incident_journal::time_limit_message(lang),
+                        CliExit::Usage,
+                    ));
+                }
+                None => {
+                    return Ok(fail(
+                        screen,
+                        GradingMessage::InvalidDuration.text(lang),
+                        CliExit::Usage,
+                    ));
+                }
+            }
+        }
         _ => {
             let read = |name: &str| match input.filter(|_| name == "-") {
                 Some(text) => Ok(vec![("STDIN".to_owned(), text.into())]),
@@ -177,7 +193,7 @@ pub(in crate::cli) fn run_command(
                     (COMMAND_TIMEOUT, &read),
                     screen,
                 ),
-                COMMAND_TAKES,
+                COMMAND_DURATION,
             )
         }
     };
@@ -195,7 +211,7 @@ pub(in crate::cli) fn run_line(
     following: impl Iterator<Item = String>,
     screen: &mut CliScreen,
 ) -> Result<CliExit, CliExit> {
-    let (line, input) = match incident_journal::heredoc(line) {
+    let (line, input) = match incident_journal::split_heredoc(line) {
         Some((line, end)) => {
             let body = following.take_while(|line| line.trim() != end);
             (line, body.map(|line| line + "\n").collect())

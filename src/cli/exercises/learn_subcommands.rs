@@ -2,12 +2,12 @@
 //! one-word subcommands (list, hint, reset …) and the text verdict, which the line mode also shows.
 
 use crate::course;
-use crate::course::embedded_assets::{self, Desk};
+use crate::course::embedded_assets::{self, WorkspaceSources};
 use crate::course::exercise_attempt::{MORE_SEEDS, first_seed};
-use crate::course::exercise_schema::{Exercise, spoken};
+use crate::course::exercise_schema::{Exercise, localized_exercise};
 
-use crate::course::learner_progress::{Progress, State};
-use crate::course::{judge, more_seeds, ron_loader, work};
+use crate::course::learner_progress::{ExerciseState, LearnerProgress};
+use crate::course::{grade_extra_seeds, grade_submission, load_submission, ron_loader};
 use crate::texts::Key as _;
 use crate::texts::Lang;
 use crate::texts::course::Course;
@@ -29,7 +29,7 @@ use crate::cli::{
 ///
 /// Errors: the exit code, after reporting that the exercise is invalid.
 pub(in crate::cli) fn load_exercise(id: &str, screen: &mut CliScreen) -> Result<Exercise, CliExit> {
-    let Some(loaded) = spoken(id, screen.lang) else { return Err(CliExit::Usage) };
+    let Some(loaded) = localized_exercise(id, screen.lang) else { return Err(CliExit::Usage) };
     let errors = ron_loader::errors(&loaded, screen.lang);
     loaded.value.ok_or_else(|| {
         screen.error(&errors);
@@ -42,29 +42,31 @@ pub(in crate::cli) fn report_invalid_exercise(error: &str, screen: &mut CliScree
     CliExit::Invalid
 }
 
-pub(in crate::cli) fn state_label(state: State) -> Course {
+pub(in crate::cli) fn state_label(state: ExerciseState) -> Course {
     match state {
-        State::New => Course::New,
-        State::Tried => Course::Tried,
-        State::Done => Course::Done,
-        State::Skipped => Course::Skipped,
+        ExerciseState::New => Course::New,
+        ExerciseState::Tried => Course::Tried,
+        ExerciseState::Done => Course::Done,
+        ExerciseState::Skipped => Course::Skipped,
     }
 }
 
 /// Prints every exercise with its state.
-pub(in crate::cli) fn print_list(progress: &Progress, screen: &mut CliScreen) {
+pub(in crate::cli) fn print_list(progress: &LearnerProgress, screen: &mut CliScreen) {
     let (lang, ids) = (screen.lang, embedded_assets::exercise_ids());
     if ids.is_empty() {
         screen.line(Course::NoExercises.text(lang));
         return;
     }
-    let done = ids.iter().filter(|id| progress.state(id) == State::Done).count();
+    let done = ids.iter().filter(|id| progress.state(id) == ExerciseState::Done).count();
     let args = [("done", done.to_string()), ("all", ids.len().to_string())];
     let head = screen.styled(&Course::ListHead.fill(lang, &args), Paint::Bold);
     screen.line(&head);
     let mut chapter = String::new();
     for id in ids {
-        let Some(exercise) = spoken(id, lang).and_then(|loaded| loaded.value) else { continue };
+        let Some(exercise) = localized_exercise(id, lang).and_then(|loaded| loaded.value) else {
+            continue;
+        };
         if exercise.chapter != chapter {
             chapter.clone_from(&exercise.chapter);
             let head = course::chapter(&chapter).and_then(|loaded| loaded.value);
@@ -81,7 +83,7 @@ pub(in crate::cli) fn print_list(progress: &Progress, screen: &mut CliScreen) {
 /// Reveals the next hint and prints it after the earlier ones.
 pub(in crate::cli) fn print_next_hint(
     exercise: &Exercise,
-    progress: &mut Progress,
+    progress: &mut LearnerProgress,
     screen: &mut CliScreen,
 ) -> Result<CliExit, CliExit> {
     let total = exercise.hints.len();
@@ -105,7 +107,7 @@ pub(in crate::cli) fn reset(
     exercise: &Exercise,
     screen: &mut CliScreen,
 ) -> Result<CliExit, CliExit> {
-    let mut file = exercise.desk_files().join(", ");
+    let mut file = exercise.learner_paths().join(", ");
     let mut old = learner_workspace::reset(exercise).map_err(|error| error.report(screen))?;
     if exercise.program.is_some() {
         file = learner_program_runner::source_path(exercise);
@@ -119,10 +121,10 @@ pub(in crate::cli) fn reset(
 /// Prints the reference solution if the exercise is solved or skipped.
 pub(in crate::cli) fn print_solution(
     exercise: &Exercise,
-    progress: &Progress,
+    progress: &LearnerProgress,
     screen: &mut CliScreen,
 ) -> CliExit {
-    if !matches!(progress.state(&exercise.id), State::Done | State::Skipped) {
+    if !matches!(progress.state(&exercise.id), ExerciseState::Done | ExerciseState::Skipped) {
         screen.line(Course::SolutionLater.text(screen.lang));
         return CliExit::Failed;
     }
@@ -146,7 +148,7 @@ pub(in crate::cli) fn print_task(exercise: &Exercise, screen: &mut CliScreen) {
         screen.line(&format!("  {line}"));
     }
     let program = exercise.program.is_some().then(|| learner_program_runner::source_path(exercise));
-    let files = exercise.desk_files();
+    let files = exercise.learner_paths();
     if exercise.incident.is_none() {
         screen.line(
             &Course::Edit.fill(lang, &[("file", program.unwrap_or_else(|| files.join(", ")))]),
@@ -173,16 +175,16 @@ pub(in crate::cli) struct GradingOptions {
 /// Errors: the exit code, after reporting an invalid exercise or a failure to save the progress.
 pub(in crate::cli) fn grade_and_save(
     exercise: &Exercise,
-    progress: &mut Progress,
+    progress: &mut LearnerProgress,
     options: GradingOptions,
     screen: &mut CliScreen,
 ) -> Result<CliExit, CliExit> {
     let (lang, name, disk) = (screen.lang, exercise.desk_file(), InputSources::new(screen.lang));
-    let sources = Desk { disk: &disk };
-    let loaded = work(exercise, &name, &sources);
+    let sources = WorkspaceSources { disk: &disk };
+    let loaded = load_submission(exercise, &name, &sources);
     let revision =
         started_revision::read_revision(exercise).with_work(exercise, loaded.value.as_ref());
-    if let Some(notice) = exercise.form_notice(&disk) {
+    if let Some(notice) = exercise.legacy_format_notice(&disk) {
         screen.write_wrapped("", &notice, Paint::Warning, 0);
     }
     let Some(submission) = &loaded.value else {
@@ -191,14 +193,14 @@ pub(in crate::cli) fn grade_and_save(
         screen.error(&errors);
         return Ok(CliExit::Invalid);
     };
-    let mut verdict = judge(exercise, submission, first_seed(exercise), lang)
+    let mut verdict = grade_submission(exercise, submission, first_seed(exercise), lang)
         .map_err(|error| report_invalid_exercise(&error, screen))?;
     let (before, text) = (progress.of(&exercise.id).clone(), exercise.learner_text(&disk));
-    verdict.conceal(exercise, &text);
+    verdict.hide_causes(exercise, &text);
     let if_failed = revision.with_failure(Some(&before), &text);
     let revision = if verdict.passed() { revision } else { if_failed };
     started_revision::print_change_notice(revision, &exercise.id, options.line_mode, screen);
-    revision.remove_blame(&mut verdict, lang);
+    revision.neutralize_messages(&mut verdict, lang);
     if revision.counts(&verdict) {
         progress.tried(&exercise.id, submission, &verdict);
     }
@@ -217,7 +219,7 @@ pub(in crate::cli) fn grade_and_save(
     let mut solved = verdict.passed();
     if solved {
         screen.flush();
-        let (passed, failed_seed) = more_seeds(exercise, submission, MORE_SEEDS)
+        let (passed, failed_seed) = grade_extra_seeds(exercise, submission, MORE_SEEDS)
             .map_err(|error| report_invalid_exercise(&error, screen))?;
         solved = failed_seed.is_none();
         print_seed_results(exercise, (passed, failed_seed), screen);

@@ -10,7 +10,7 @@ use std::time::Duration;
 
 use crate::course::embedded_assets;
 use crate::course::exercise_schema::Exercise;
-use crate::course::learner_program::{Part, play};
+use crate::course::learner_program::{ProgramRole, run_with_program};
 use crate::texts::Key as _;
 use crate::texts::Lang;
 use crate::texts::cli::Talk;
@@ -32,7 +32,7 @@ const KIT_FILES: [(&str, &str); 2] =
 /// Errors: the exit code, after reporting a file error, a missing compiler or a faulty program.
 pub(in crate::cli) fn run_with_messages(
     exercise: &Exercise,
-    part: &Part,
+    part: &ProgramRole,
     screen: &mut CliScreen,
 ) -> Result<(), CliExit> {
     let lang = screen.lang;
@@ -54,7 +54,7 @@ pub(in crate::cli) fn run_with_messages(
 /// Errors: a message and the exit code.
 pub(in crate::cli) fn build_and_run(
     exercise: &Exercise,
-    part: &Part,
+    part: &ProgramRole,
     lang: Lang,
 ) -> Result<(), (String, CliExit)> {
     create_package(exercise).map_err(|error| (error.text(lang), CliExit::Io))?;
@@ -64,14 +64,15 @@ pub(in crate::cli) fn build_and_run(
     let mut program =
         LearnerProcess::spawn(&binary).map_err(|error| (error.to_string(), CliExit::Io))?;
     let mut ask = |question: &str| program.ask(question, lang);
-    let text = play(exercise, part, &mut ask, lang).map_err(|text| (text, CliExit::Failed))?;
+    let text =
+        run_with_program(exercise, part, &mut ask, lang).map_err(|text| (text, CliExit::Failed))?;
     let file = exercise.desk_file();
     learner_workspace::write_file(&file, &text)
         .map_err(|error| (file_error::write_error(&file)(error).text(lang), CliExit::Io))
 }
 
 fn folder(exercise: &Exercise) -> String {
-    format!("{}/{}", embedded_assets::DESK, exercise.id)
+    format!("{}/{}", embedded_assets::WORKSPACE_DIR, exercise.id)
 }
 
 /// The file that the learner writes.
@@ -95,7 +96,7 @@ fn create_package(exercise: &Exercise) -> Result<(), file_error::FileAccessError
     };
     for (embedded, file) in KIT_FILES {
         let text = embedded_assets::text(&format!("scenarios/kit/{embedded}")).unwrap_or_default();
-        let name = format!("{}/kit/{file}", embedded_assets::DESK);
+        let name = format!("{}/kit/{file}", embedded_assets::WORKSPACE_DIR);
         // Write only if the content differs, because a new mtime makes Cargo recompile.
         if std::fs::read_to_string(&name).ok().as_deref() != Some(text) {
             write(&name, text)?;

@@ -4,7 +4,7 @@ use std::io::ErrorKind;
 use std::path::Path;
 
 use crate::course::exercise_schema::Exercise;
-use crate::course::learner_progress::{Progress, parse};
+use crate::course::learner_progress::{LearnerProgress, parse};
 use crate::dashboard::effective_keymap::Keymap;
 use crate::dashboard::hosting::{self, FileStore};
 use crate::dashboard::key_bindings_parser;
@@ -105,7 +105,7 @@ pub(super) fn rename_unique(path: &Path, target: &str) -> std::io::Result<String
 /// The state of the progress file.
 enum StoredProgress {
     Missing,
-    Valid(Progress),
+    Valid(LearnerProgress),
     Corrupt,
 }
 
@@ -128,10 +128,11 @@ fn back_up_corrupt_progress(_lock: &atomic_write::Lock) -> Result<String, FileAc
 }
 
 /// Loads the progress. If the file is corrupt, returns empty progress and the name of its backup.
-pub(in crate::cli) fn load_or_recover() -> Result<(Progress, Option<String>), FileAccessError> {
+pub(in crate::cli) fn load_or_recover() -> Result<(LearnerProgress, Option<String>), FileAccessError>
+{
     // Reading takes no lock, so that it works in a read-only folder and creates nothing.
     match read_progress()? {
-        StoredProgress::Missing => Ok((Progress::default(), None)),
+        StoredProgress::Missing => Ok((LearnerProgress::default(), None)),
         StoredProgress::Valid(progress) => Ok((progress, None)),
         StoredProgress::Corrupt => {
             load_or_recover_locked(&atomic_write::lock().map_err(write_error(PROGRESS_FILE))?)
@@ -141,11 +142,13 @@ pub(in crate::cli) fn load_or_recover() -> Result<(Progress, Option<String>), Fi
 
 fn load_or_recover_locked(
     lock: &atomic_write::Lock,
-) -> Result<(Progress, Option<String>), FileAccessError> {
+) -> Result<(LearnerProgress, Option<String>), FileAccessError> {
     match read_progress()? {
-        StoredProgress::Missing => Ok((Progress::default(), None)),
+        StoredProgress::Missing => Ok((LearnerProgress::default(), None)),
         StoredProgress::Valid(progress) => Ok((progress, None)),
-        StoredProgress::Corrupt => Ok((Progress::default(), Some(back_up_corrupt_progress(lock)?))),
+        StoredProgress::Corrupt => {
+            Ok((LearnerProgress::default(), Some(back_up_corrupt_progress(lock)?)))
+        }
     }
 }
 
@@ -153,7 +156,7 @@ fn load_or_recover_locked(
 /// and also returned for the dashboard.
 pub(in crate::cli) fn load_progress(
     screen: &mut CliScreen,
-) -> Result<(Progress, Option<String>), CliExit> {
+) -> Result<(LearnerProgress, Option<String>), CliExit> {
     let (mut progress, backup) = load_or_recover().map_err(|error| error.report(screen))?;
     if !atomic_write::is_taken(Path::new(PROGRESS_FILE)) {
         progress = user_data::progress();
@@ -201,7 +204,7 @@ pub(in crate::cli) fn read_bytes(name: &str) -> Result<Vec<u8>, FileAccessError>
 /// Whether the exercise's file exists and differs from the starter, ignoring line endings.
 pub(in crate::cli) fn is_edited(exercise: &Exercise) -> bool {
     let text = exercise.learner_text(&InputSources::new(exercise.lang));
-    !text.is_empty() && !exercise.is_start(&text)
+    !text.is_empty() && !exercise.is_starter_text(&text)
 }
 
 /// Loads the user's key bindings. On an error the defaults are used; the message is printed and also returned
@@ -230,12 +233,12 @@ pub(in crate::cli) fn load_keymap(screen: &mut CliScreen) -> (Keymap, Option<Str
 
 /// Updates the progress file under the lock, so that concurrent processes do not overwrite each other's
 /// changes.
-fn update(change: impl FnOnce(&mut Progress)) -> Result<(), FileAccessError> {
+fn update(change: impl FnOnce(&mut LearnerProgress)) -> Result<(), FileAccessError> {
     let lock = atomic_write::lock().map_err(write_error(PROGRESS_FILE))?;
     let (mut stored, _) = load_or_recover_locked(&lock)?;
     change(&mut stored);
     if !atomic_write::is_taken(Path::new(PROGRESS_FILE)) {
-        stored.take_all_better(&user_data::progress());
+        stored.merge(&user_data::progress());
     }
     let written = write_file(PROGRESS_FILE, &stored.to_text()).map_err(write_error(PROGRESS_FILE));
     // The data directory may be this directory, and the lock is not reentrant.
@@ -245,13 +248,16 @@ fn update(change: impl FnOnce(&mut Progress)) -> Result<(), FileAccessError> {
 }
 
 /// Merges the record of one exercise into the progress on the disk.
-pub(in crate::cli) fn save_record(progress: &Progress, id: &str) -> Result<(), FileAccessError> {
+pub(in crate::cli) fn save_record(
+    progress: &LearnerProgress,
+    id: &str,
+) -> Result<(), FileAccessError> {
     update(|stored| hosting::merge_record(stored, progress, id))
 }
 
 /// Merges these records into the progress file, keeping the better of each.
-pub(in crate::cli) fn merge_progress(progress: &Progress) -> Result<(), FileAccessError> {
-    update(|stored| stored.take_all_better(progress))
+pub(in crate::cli) fn merge_progress(progress: &LearnerProgress) -> Result<(), FileAccessError> {
+    update(|stored| stored.merge(progress))
 }
 
 /// Atomically replaces a file under the current directory.
@@ -274,12 +280,12 @@ fn checked_path(name: &str) -> std::io::Result<&Path> {
 /// later version is only a warning.
 pub(in crate::cli) fn progress_or_warning(
     screen: &mut CliScreen,
-) -> Result<(Progress, Option<String>), CliExit> {
+) -> Result<(LearnerProgress, Option<String>), CliExit> {
     let bytes = read_bytes(PROGRESS_FILE).unwrap_or_default();
     let Err(error) = check_progress_version(PROGRESS_FILE, &bytes) else {
         return load_progress(screen);
     };
     let warning = error.text(screen.lang);
     screen.error(&warning);
-    Ok((Progress::default(), Some(warning)))
+    Ok((LearnerProgress::default(), Some(warning)))
 }

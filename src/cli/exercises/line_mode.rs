@@ -9,7 +9,7 @@ use std::time::Duration;
 
 use crate::course::embedded_assets;
 use crate::course::exercise_schema::Exercise;
-use crate::course::learner_progress::{Progress, State};
+use crate::course::learner_progress::{ExerciseState, LearnerProgress};
 use crate::texts::Key as _;
 use crate::texts::Lang;
 use crate::texts::course::Course;
@@ -86,18 +86,20 @@ fn parse_action(line: &str) -> Option<LineAction> {
 }
 
 /// The first open exercise after `id`, wrapping around at the end.
-fn next_open(id: &str, progress: &Progress) -> Option<&'static str> {
+fn next_open(id: &str, progress: &LearnerProgress) -> Option<&'static str> {
     let ids = embedded_assets::exercise_ids();
     let start = ids.iter().position(|other| *other == id).map_or(0, |at| at + 1);
     let rotated = ids.iter().cycle().skip(start).take(ids.len());
-    let is_open = |other: &&str| !matches!(progress.state(other), State::Done | State::Skipped);
+    let is_open = |other: &&str| {
+        !matches!(progress.state(other), ExerciseState::Done | ExerciseState::Skipped)
+    };
     rotated.copied().filter(|other| *other != id).find(is_open)
 }
 
 /// An exercise session in line mode.
 pub(in crate::cli) struct LineModeSession<'p> {
     exercise: Exercise,
-    progress: &'p mut Progress,
+    progress: &'p mut LearnerProgress,
     /// The file version that was graded last.
     last_graded: Option<watcher::FileStamp>,
     exit: CliExit,
@@ -113,7 +115,7 @@ impl<'p> LineModeSession<'p> {
     /// Errors: the exit code, after reporting a file error or an invalid exercise.
     pub(in crate::cli) fn start(
         exercise: Exercise,
-        progress: &'p mut Progress,
+        progress: &'p mut LearnerProgress,
         is_interactive: bool,
         screen: &mut CliScreen,
     ) -> Result<LineModeSession<'p>, CliExit> {
@@ -199,7 +201,7 @@ impl<'p> LineModeSession<'p> {
             LineAction::Reset if confirm_reset => self.reset(screen)?,
             LineAction::Reset => {
                 self.confirm_reset = true;
-                let args = [("file", self.exercise.desk_files().join(", "))];
+                let args = [("file", self.exercise.learner_paths().join(", "))];
                 screen.write_wrapped("", &Learn::Sure.fill(screen.lang, &args), Paint::Plain, 2);
             }
             LineAction::Solution => {
@@ -249,7 +251,7 @@ impl<'p> LineModeSession<'p> {
 
     fn next(&mut self, screen: &mut CliScreen) -> Result<(), CliExit> {
         let Some(id) = next_open(&self.exercise.id, self.progress) else {
-            let is_open = self.progress.state(&self.exercise.id) != State::Done;
+            let is_open = self.progress.state(&self.exercise.id) != ExerciseState::Done;
             let text = if is_open {
                 Learn::NoOther.text(screen.lang)
             } else {
@@ -348,14 +350,14 @@ mod tests {
     #[test]
     fn next_open_skips_finished_exercises_and_wraps_around() {
         let ids = embedded_assets::exercise_ids();
-        let mut progress = Progress::default();
+        let mut progress = LearnerProgress::default();
         assert_eq!(next_open(ids[0], &progress), Some(ids[1]));
         assert_eq!(next_open(ids[ids.len() - 1], &progress), Some(ids[0]));
-        progress.of(ids[1]).state = State::Skipped;
-        progress.of(ids[2]).state = State::Tried;
+        progress.of(ids[1]).state = ExerciseState::Skipped;
+        progress.of(ids[2]).state = ExerciseState::Tried;
         assert_eq!(next_open(ids[0], &progress), Some(ids[2]));
         for id in &ids[1..] {
-            progress.of(id).state = State::Done;
+            progress.of(id).state = ExerciseState::Done;
         }
         assert_eq!(next_open(ids[0], &progress), None, "the one that is open is no other");
         assert_eq!(next_open(ids[3], &progress), Some(ids[0]));

@@ -1,7 +1,7 @@
 //! The verdict on an exercise as lines of text, and its debrief.
 
 use crate::course::exercise_attempt::MORE_SEEDS;
-use crate::course::{Exercise, Line, Verdict};
+use crate::course::{CheckResult, Exercise, GradeReport};
 use crate::texts::Key as _;
 use crate::texts::course::Course;
 use crate::texts::dashboard::exercise_panel::Task;
@@ -11,7 +11,7 @@ use crate::cli::number_format;
 use crate::cli::output::console::{CliScreen, Paint};
 
 /// Prints why the solution works and how it applies to real clusters.
-pub(super) fn print_debrief(exercise: &Exercise, verdict: &Verdict, screen: &mut CliScreen) {
+pub(super) fn print_debrief(exercise: &Exercise, verdict: &GradeReport, screen: &mut CliScreen) {
     let lang = screen.lang;
     let (explanation, real) = (verdict.why(exercise, lang), exercise.debrief.real.text(lang));
     for (key, text) in [(Task::WhyItWorked, explanation.as_str()), (Task::InRealClusters, real)] {
@@ -36,7 +36,7 @@ pub(super) fn print_seed_results(
     ];
     let (key, paint) = match failed_seed {
         Some(_) => (Course::BrokenSeed, Paint::Bad),
-        None if !exercise.has_seeds() => (Course::Passed, Paint::Good),
+        None if !exercise.needs_more_seeds() => (Course::Passed, Paint::Good),
         None => (Course::PassedSeeds, Paint::Good),
     };
     let text = screen.styled(&key.fill(lang, &args), paint);
@@ -46,7 +46,7 @@ pub(super) fn print_seed_results(
 /// Prints the verdict: the note on a known misconception, if any, then each check.
 pub(super) fn print_exercise_verdict(
     exercise: &Exercise,
-    verdict: &Verdict,
+    verdict: &GradeReport,
     line_mode: bool,
     screen: &mut CliScreen,
 ) {
@@ -69,7 +69,7 @@ pub(super) fn print_exercise_verdict(
         print_check(line, screen);
     }
     let failed_at = verdict.lines.iter().filter(|line| !line.held).find_map(|line| line.at);
-    if exercise.has_stage() {
+    if exercise.has_hidden_scenario() {
         let key = if exercise.incident.is_some() {
             Incidents::FromShell
         } else {
@@ -89,7 +89,7 @@ pub(super) fn print_exercise_verdict(
     }
 }
 
-fn print_check(line: &Line, screen: &mut CliScreen) {
+fn print_check(line: &CheckResult, screen: &mut CliScreen) {
     let lang = screen.lang;
     let sign = screen.status_mark(line.held);
     let paint = if line.held { Paint::Plain } else { Paint::Bad };

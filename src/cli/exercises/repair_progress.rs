@@ -3,12 +3,12 @@
 //! Three sources are used, in order: the current progress, the backups of corrupt files, and the learner's
 //! exercise files. A record replaces only a worse one, so repairing is idempotent and always safe.
 
-use crate::course::embedded_assets::{self, Desk};
+use crate::course::embedded_assets::{self, WorkspaceSources};
 use crate::course::exercise_attempt::{MORE_SEEDS, first_seed};
 use crate::course::exercise_schema::{Exercise, exercise};
-use crate::course::learner_progress::{Progress, Record, State};
-use crate::course::progress_recovery::salvage;
-use crate::course::{judge, more_seeds, work};
+use crate::course::learner_progress::{ExerciseRecord, ExerciseState, LearnerProgress};
+use crate::course::progress_recovery::recover;
+use crate::course::{grade_extra_seeds, grade_submission, load_submission};
 use crate::kernel::OrderedMap;
 
 use crate::texts::Key as _;
@@ -32,7 +32,7 @@ enum RecordSource {
 
 #[derive(Default)]
 struct RepairedProgress {
-    progress: Progress,
+    progress: LearnerProgress,
     /// The source of each improved record, by exercise id.
     origins: OrderedMap<String, RecordSource>,
     /// Ids of records that could not be read, and their file.
@@ -42,7 +42,7 @@ struct RepairedProgress {
 impl RepairedProgress {
     /// Recovers the readable records from a backup.
     fn salvage(&mut self, name: &str, bytes: &[u8]) {
-        let salvaged = salvage(name, bytes);
+        let salvaged = recover(name, bytes);
         for (id, record) in salvaged.progress.exercises {
             if self.progress.take_better(&id, record) {
                 self.origins.insert(id, RecordSource::Backup(name.to_owned()));
@@ -57,16 +57,15 @@ impl RepairedProgress {
     /// Errors: the exercise is invalid.
     fn recover_from_workspace(&mut self, exercise: &Exercise, lang: Lang) -> Result<(), String> {
         let id = &exercise.id;
-        if self.progress.state(id) == State::Done || !learner_workspace::is_edited(exercise) {
+        if self.progress.state(id) == ExerciseState::Done || !learner_workspace::is_edited(exercise)
+        {
             return Ok(());
         }
         let existing = self.progress.exercises.get(id).cloned().unwrap_or_default();
         if self.progress.take_better(id, regrade(exercise, existing, lang)?) {
             self.origins.insert(
                 id.clone(),
-                RecordSource::Workspace(
-                    exercise.counted_files(&InputSources::new(lang)).join(", "),
-                ),
+                RecordSource::Workspace(exercise.graded_files(&InputSources::new(lang)).join(", ")),
             );
         }
         Ok(())
@@ -115,22 +114,31 @@ pub(in crate::cli) fn repair(screen: &mut CliScreen) -> Result<CliExit, CliExit>
 }
 
 /// Derives a record from the learner's file: solved, or at least tried.
-fn regrade(exercise: &Exercise, existing: Record, lang: Lang) -> Result<Record, String> {
+fn regrade(
+    exercise: &Exercise,
+    existing: ExerciseRecord,
+    lang: Lang,
+) -> Result<ExerciseRecord, String> {
     let (disk, name) = (InputSources::new(lang), exercise.desk_file());
-    let fresh = existing.state == State::New;
-    let state = if fresh { State::Tried } else { existing.state };
-    let loaded = work(exercise, &name, &Desk { disk: &disk });
+    let fresh = existing.state == ExerciseState::New;
+    let state = if fresh { ExerciseState::Tried } else { existing.state };
+    let loaded = load_submission(exercise, &name, &WorkspaceSources { disk: &disk });
     // An invalid file still shows that the exercise was started.
-    let Some(submission) = loaded.value else { return Ok(Record { state, ..existing }) };
-    let verdict = judge(exercise, &submission, first_seed(exercise), lang)?;
-    let seeds =
-        if verdict.passed() { Some(more_seeds(exercise, &submission, MORE_SEEDS)?) } else { None };
+    let Some(submission) = loaded.value else { return Ok(ExerciseRecord { state, ..existing }) };
+    let verdict = grade_submission(exercise, &submission, first_seed(exercise), lang)?;
+    let seeds = if verdict.passed() {
+        Some(grade_extra_seeds(exercise, &submission, MORE_SEEDS)?)
+    } else {
+        None
+    };
     let solved = seeds.and_then(|(passed, failed_seed)| failed_seed.is_none().then_some(passed));
     if solved.is_none() && !fresh {
         return Ok(existing);
     }
-    let mut scratch = Progress::default();
-    scratch.exercises.insert(exercise.id.clone(), Record { attempts: 0, ..existing.clone() });
+    let mut scratch = LearnerProgress::default();
+    scratch
+        .exercises
+        .insert(exercise.id.clone(), ExerciseRecord { attempts: 0, ..existing.clone() });
     scratch.tried(&exercise.id, &submission, &verdict);
     if let Some(passed) = solved {
         scratch.solved(&exercise.id, &exercise.learner_text(&disk), passed);
@@ -138,18 +146,20 @@ fn regrade(exercise: &Exercise, existing: Record, lang: Lang) -> Result<Record, 
     let record = std::mem::take(scratch.of(&exercise.id));
     // The real number of earlier attempts is unknown.
     let attempts = existing.attempts.max(record.attempts);
-    let state = if solved.is_some() { State::Done } else { state };
-    Ok(Record { state, attempts, ..record })
+    let state = if solved.is_some() { ExerciseState::Done } else { state };
+    Ok(ExerciseRecord { state, attempts, ..record })
 }
 
 /// Prints a line for each recovered or unreadable record, and a total.
-fn print_summary(repaired: &RepairedProgress, existing: &Progress, screen: &mut CliScreen) {
+fn print_summary(repaired: &RepairedProgress, existing: &LearnerProgress, screen: &mut CliScreen) {
     let lang = screen.lang;
     for (id, origin) in &repaired.origins {
         let state = repaired.progress.state(id);
         let (key, file) = match origin {
             RecordSource::Backup(name) => (Learn::FromAside, name),
-            RecordSource::Workspace(name) if state == State::Done => (Learn::FromSolved, name),
+            RecordSource::Workspace(name) if state == ExerciseState::Done => {
+                (Learn::FromSolved, name)
+            }
             RecordSource::Workspace(name) => (Learn::FromTried, name),
         };
         let args = [

@@ -1,7 +1,7 @@
 //! Records and reports the revision of an exercise that a learner started with.
 
 use crate::course::Exercise;
-use crate::course::exercise_revision::Revision;
+use crate::course::exercise_revision::RevisionStatus;
 use crate::dashboard::hosting;
 use crate::texts::Key as _;
 use crate::texts::version_compatibility::Compatibility;
@@ -16,13 +16,13 @@ pub(in crate::cli) fn record(exercise: &Exercise, file: &str, companion: &str) {
 }
 
 /// Reads the revision from the learner's directory.
-pub(in crate::cli) fn read_revision(exercise: &Exercise) -> Revision {
-    Revision::of_folder(exercise, &InputSources::new(exercise.lang))
+pub(in crate::cli) fn read_revision(exercise: &Exercise) -> RevisionStatus {
+    RevisionStatus::from_workspace(exercise, &InputSources::new(exercise.lang))
 }
 
 /// If the exercise has changed, prints a notice and how to restart with its current revision.
 pub(in crate::cli) fn print_change_notice(
-    revision: Revision,
+    revision: RevisionStatus,
     id: &str,
     line_mode: bool,
     screen: &mut CliScreen,

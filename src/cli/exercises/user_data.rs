@@ -7,8 +7,8 @@
 use std::io;
 use std::path::{Path, PathBuf};
 
-use crate::course::learner_progress::{Progress, parse};
-use crate::course::progress_recovery::salvage;
+use crate::course::learner_progress::{LearnerProgress, parse};
+use crate::course::progress_recovery::recover;
 use crate::texts::Lang;
 
 use crate::cli::environment::env_var;
@@ -71,17 +71,17 @@ pub(in crate::cli) fn update<T>(
 }
 
 /// The readable part of the user's copy of the exercise progress.
-pub(in crate::cli) fn progress() -> Progress {
+pub(in crate::cli) fn progress() -> LearnerProgress {
     let text = copy_path(PROGRESS_FILE).and_then(|path| read_text_file::read(path).ok());
-    text.map(|text| salvage(PROGRESS_FILE, text.as_bytes()).progress).unwrap_or_default()
+    text.map(|text| recover(PROGRESS_FILE, text.as_bytes()).progress).unwrap_or_default()
 }
 
 /// Merges a folder's progress into the copy.
-pub(in crate::cli) fn save_progress(local: &Progress) {
+pub(in crate::cli) fn save_progress(local: &LearnerProgress) {
     let Some(path) = copy_path(PROGRESS_FILE) else { return };
-    let merged = |stored: Option<Progress>| {
+    let merged = |stored: Option<LearnerProgress>| {
         let mut stored = stored.unwrap_or_else(progress);
-        stored.take_all_better(local);
+        stored.merge(local);
         stored.to_text()
     };
     let _ = update(&path, |text| parse(PROGRESS_FILE, text).value, merged);

@@ -20,7 +20,7 @@ use rayon::prelude::*;
 
 use crate::course::Exercise;
 use crate::course::exercise_attempt::MORE_SEEDS;
-use crate::course::exercise_schema::spoken;
+use crate::course::exercise_schema::localized_exercise;
 use crate::dashboard::app::{App, News};
 use crate::dashboard::hosting;
 use crate::dashboard::page_model::Role;
@@ -93,14 +93,16 @@ impl ExerciseWatcher {
     pub(in crate::cli) fn open_exercise(&mut self, id: &str, app: &mut App) {
         self.open = None;
         let lang = app.look().lang;
-        let Some(exercise) = spoken(id, lang).and_then(|loaded| loaded.value) else { return };
+        let Some(exercise) = localized_exercise(id, lang).and_then(|loaded| loaded.value) else {
+            return;
+        };
         if let Err(error) = learner_workspace::create_files(&exercise) {
             app.news(News::Wrong(error.text(lang)));
             return;
         }
         let file = exercise.desk_file();
         let modified = file_stamp(&exercise);
-        if let Some(notice) = exercise.form_notice(&InputSources::new(lang)) {
+        if let Some(notice) = exercise.legacy_format_notice(&InputSources::new(lang)) {
             app.tell(Role::Warning, notice);
         }
         self.open = Some(WatchedExercise {
@@ -231,7 +233,7 @@ pub(in crate::cli) fn file_stamp(exercise: &Exercise) -> Option<FileStamp> {
         let metadata = std::fs::metadata(file).ok()?;
         Some((metadata.modified().ok()?, metadata.len()))
     };
-    exercise.desk_files().iter().try_for_each(|file| stamp(file).map(drop))?;
+    exercise.learner_paths().iter().try_for_each(|file| stamp(file).map(drop))?;
     let stamps = exercise.watched_files().into_iter().filter_map(|file| stamp(&file));
     stamps.reduce(|combined, next| (combined.0.max(next.0), combined.1 + next.1))
 }

@@ -159,8 +159,9 @@ mod tests {
     /// A scenario at 65 s, with the offers for all its objects and processes.
     fn all_offers(scenario: &str) -> (Stage, Vec<Offer>) {
         let name = format!("scenarios/{scenario}.ron");
-        let plan =
-            load(&[&name], &Overrides::default(), &embedded_assets::Shelf).value.expect("a plan");
+        let plan = load(&[&name], &Overrides::default(), &embedded_assets::EmbeddedSources)
+            .value
+            .expect("a plan");
         let plan = std::sync::Arc::new(plan);
         let opened = Opened { name, text: None, plan, lesson: None };
         let mut stage = Stage::new(opened).expect("a stage");

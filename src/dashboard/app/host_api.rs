@@ -1,7 +1,7 @@
 //! The public methods of [`App`] that delegate to one of its parts.
 
-use crate::course::Progress;
-use crate::course::exercise_revision::Revision;
+use crate::course::LearnerProgress;
+use crate::course::exercise_revision::RevisionStatus;
 use crate::course::lesson_progress::LessonProgress;
 use crate::dashboard::effective_keymap::{Keymap, Words};
 use crate::dashboard::page_model::Role;
@@ -65,7 +65,7 @@ impl App {
 
     /// The revision of the exercise that the learner's folder shows, before its file is judged.
     #[doc(hidden)]
-    pub fn set_revision(&mut self, folder: Revision) {
+    pub fn set_revision(&mut self, folder: RevisionStatus) {
         self.exercises.set_revision(folder);
     }
 
@@ -83,7 +83,7 @@ impl App {
 
     /// The progress, for the host to write.
     #[must_use]
-    pub fn progress(&self) -> &Progress {
+    pub fn progress(&self) -> &LearnerProgress {
         self.exercises.progress()
     }
 
@@ -96,7 +96,7 @@ impl App {
 
     /// Takes in whatever is better in a progress from elsewhere.
     #[doc(hidden)]
-    pub fn take_progress(&mut self, other: &Progress) {
+    pub fn take_progress(&mut self, other: &LearnerProgress) {
         self.exercises.take_progress(&mut self.ui, other);
     }
 

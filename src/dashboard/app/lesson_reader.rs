@@ -3,7 +3,7 @@
 
 use std::sync::Arc;
 
-use crate::course::chapter::Moment;
+use crate::course::chapter::ScenarioBookmark;
 use crate::course::embedded_assets;
 use crate::dashboard::effective_keymap::Words;
 use crate::dashboard::lesson_panel::{Reading, notes_page};
@@ -48,7 +48,7 @@ impl Stage {
     /// beginning.
     pub(super) fn prologue(&self) -> Option<SimTime> {
         let (lesson, scenario) = (self.lesson.as_ref()?, short_name(&self.name));
-        let own = |moment: &Moment| moment.scenario == scenario;
+        let own = |moment: &ScenarioBookmark| moment.scenario == scenario;
         let tells = lesson.passages.iter().any(|told| told.moment.as_ref().is_some_and(own));
         let to = self.beginning();
         (tells && self.now() == SimTime::ZERO && to > SimTime::ZERO).then_some(to)

@@ -71,7 +71,7 @@ mod side_panel_content;
 mod traffic_animation;
 mod ui_state;
 
-use crate::course::Progress;
+use crate::course::LearnerProgress;
 use crate::kernel::Span;
 
 use super::selectable_lines::Stop;
@@ -160,7 +160,7 @@ pub struct App {
 impl App {
     /// The list of lessons and scenarios.
     #[must_use]
-    pub fn new(look: DisplayOptions, progress: Progress) -> App {
+    pub fn new(look: DisplayOptions, progress: LearnerProgress) -> App {
         App {
             ui: UiState::new(look),
             kubectl: Prompt::default(),

@@ -4,10 +4,10 @@ use std::sync::Arc;
 
 use crate::api::Kind;
 use crate::cluster::BuildError;
-use crate::course::chapter::chapter_in;
-use crate::course::embedded_assets::Shelf;
+use crate::course::chapter::localized_chapter;
+use crate::course::embedded_assets::EmbeddedSources;
 use crate::course::exercise_attempt::FIRST_SEED;
-use crate::course::scenario_translations::Texts;
+use crate::course::scenario_translations::ScenarioTranslations;
 use crate::course::{Chapter, embedded_assets};
 use crate::dashboard::lesson_panel::retold;
 use crate::dashboard::page_model::Target;
@@ -156,12 +156,12 @@ pub(super) fn lesson_for(
     scenario: &str,
     plan: &Plan,
 ) -> Option<Chapter> {
-    let chapter = |id: &str| chapter_in(id, lang);
+    let chapter = |id: &str| localized_chapter(id, lang);
     if let Some(id) = id {
         return chapter(id)?.value;
     }
     let about = |one: &Chapter| {
-        let about = |passage: &&crate::course::chapter::Passage| {
+        let about = |passage: &&crate::course::chapter::ChapterPassage| {
             passage.moment.as_ref().is_some_and(|moment| moment.scenario == scenario)
         };
         one.passages.iter().filter(about).count()
@@ -455,13 +455,13 @@ impl Stage {
 /// Errors: what is wrong with it, in words.
 pub(super) fn from_shelf(scenario: &str, lang: Lang) -> Result<Opened, String> {
     let name = format!("scenarios/{scenario}.ron");
-    let loaded = load(&[&name], &Overrides::default(), &Shelf);
+    let loaded = load(&[&name], &Overrides::default(), &EmbeddedSources);
     let Some(mut plan) = loaded.value else {
         let errors = loaded.diagnostics.iter().filter(|one| one.severity == Severity::Error);
         let all: Vec<_> = errors.cloned().collect();
         return Err(render_diagnostics::all_to_text(&all, &loaded.files, lang));
     };
-    Texts::of(lang).put_into(&mut plan);
+    ScenarioTranslations::of(lang).put_into(&mut plan);
     let text = embedded_assets::text(&name).map(str::to_owned);
     Ok(Opened { name, text, plan: Arc::new(plan), lesson: None })
 }

@@ -29,7 +29,7 @@ fn check(now: u64, bets: &OrderedMap<String, Span>, wanted: impl Fn(Reading<'_>)
     let plan = crate::scenario::load(
         &["scenarios/node-failure.ron"],
         &crate::scenario::Overrides::default(),
-        &crate::course::embedded_assets::Shelf,
+        &crate::course::embedded_assets::EmbeddedSources,
     );
     let marks = [mark(60, "çökme"), mark(108, "fark edildi"), mark(408, "tahliye")];
     let now = SimTime::from_secs(now);

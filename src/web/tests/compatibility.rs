@@ -1,6 +1,6 @@
 //! Links and browser storage written by release 0.2.0 open with their content intact.
 
-use prova_course::{State, learner_progress};
+use prova_course::{ExerciseState, learner_progress};
 use prova_dashboard::hosting::PROGRESS;
 use serde_json::json;
 
@@ -70,7 +70,7 @@ fn browser_storage_restores_the_lesson_the_progress_and_the_edited_file() {
     page.button("edit");
     assert!(page.output("edit")["files"].to_string().contains("app: my-guess"));
     let progress = learner_progress::parse(PROGRESS, &page.files[PROGRESS]).value;
-    assert_eq!(progress.expect("valid progress").state("09-a-bos-rehber"), State::Tried);
+    assert_eq!(progress.expect("valid progress").state("09-a-bos-rehber"), ExerciseState::Tried);
 }
 
 #[test]

@@ -2,7 +2,7 @@
 
 use base64::Engine as _;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
-use prova_course::embedded_assets::Shelf;
+use prova_course::embedded_assets::EmbeddedSources;
 use prova_run::lab::{Options, Run};
 use prova_run::scenario::source::Sources as _;
 use prova_run::scenario::{Overrides, load};
@@ -54,8 +54,9 @@ fn the_downloaded_and_the_stored_session_play_to_the_same_end() {
     for (name, session) in
         [("s.ron", &downloaded), (".prova/oturum.ron", &page.files[".prova/oturum.ron"])]
     {
-        let sources =
-            |file: &str| if file == name { Ok(session.clone()) } else { Shelf.read(file) };
+        let sources = |file: &str| {
+            if file == name { Ok(session.clone()) } else { EmbeddedSources.read(file) }
+        };
         let plan = load(&[name], &Overrides::default(), &sources).value.expect("a scenario");
         let report = Run::new(plan.into(), Options::default()).expect("a cluster").finish();
         assert_eq!(report.digest.to_string(), page.digest(), "{name}");
@@ -148,7 +149,8 @@ fn a_link_is_bounded_in_objects_replicas_steps_and_requests() {
     let map =
         |name: &str| format!("---\napiVersion: v1\nkind: ConfigMap\nmetadata: {{name: c{name}}}\n");
     let maps: String = (0..2_001).map(|number| map(&number.to_string())).collect();
-    let workload = Shelf.read("scenarios/manifests/shop/frontend.yaml").expect("built in");
+    let workload =
+        EmbeddedSources.read("scenarios/manifests/shop/frontend.yaml").expect("built in");
     let workload = workload.replace("replicas: ", "replicas: 9000");
     let faster = step(r#"load_change(traffic: "c", rate: constant(9000))"#);
     let cases = [

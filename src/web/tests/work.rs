@@ -2,7 +2,7 @@
 
 use prova_course::learner_progress::parse;
 use prova_course::lesson_progress::LessonProgress;
-use prova_course::{Progress, State, embedded_assets};
+use prova_course::{ExerciseState, LearnerProgress, embedded_assets};
 use prova_dashboard::hosting::{LESSONS, PROGRESS};
 use serde_json::json;
 
@@ -15,12 +15,12 @@ fn asset(id: &str, file: &str) -> &'static str {
     embedded_assets::text(&embedded_assets::path_of(id, file)).expect("a file of the exercise")
 }
 
-fn stored(page: &Page) -> Progress {
+fn stored(page: &Page) -> LearnerProgress {
     parse(PROGRESS, &page.files[PROGRESS]).value.expect("the program reads it")
 }
 
 fn solved(id: &str) -> String {
-    let mut progress = Progress::default();
+    let mut progress = LearnerProgress::default();
     progress.solved(id, "", 20);
     progress.to_text()
 }
@@ -35,10 +35,10 @@ fn an_exercise_is_solved_in_the_editor_and_stays_solved() {
     page.send(json!({"check": {"name": FILE, "text": solution.replace("port: 80", "port: x")}}));
     assert_eq!(page.output("diagnostics")["found"][0]["line"], 9);
     page.send(json!({"save": {"name": FILE, "text": solution.replace("app: vitrin", "app: x")}}));
-    assert_eq!(stored(&page).state(EXERCISE), State::Tried);
+    assert_eq!(stored(&page).state(EXERCISE), ExerciseState::Tried);
     page.send(json!({"save": {"name": FILE, "text": solution}}));
     let record = stored(&page).of(EXERCISE).clone();
-    assert_eq!((record.state, record.attempts, record.seeds), (State::Done, 2, 20));
+    assert_eq!((record.state, record.attempts, record.seeds), (ExerciseState::Done, 2, 20));
 
     let mut again = Page::with(page.files.clone(), "exercise=09-a");
     assert_eq!(again.files, page.files);
@@ -56,7 +56,7 @@ fn an_incident_is_solved_at_the_prompt() {
         page.enter(line);
     }
     page.enter("check");
-    assert_eq!(stored(&page).state(id), State::Done, "{}", page.screen());
+    assert_eq!(stored(&page).state(id), ExerciseState::Done, "{}", page.screen());
 }
 
 #[test]
@@ -91,7 +91,10 @@ fn progress_from_another_tab_and_from_an_import_is_merged() {
     let mut page = Page::with(Files::from([(PROGRESS.to_owned(), solved("01-a"))]), "home");
     page.send(json!({"stored": {"name": PROGRESS, "text": solved("02-a"), "conflict": true}}));
     page.send(json!({"import": [upload("ilerleme (1).ron", &solved("03-a"))]}));
-    assert_eq!(["01-a", "02-a", "03-a"].map(|id| stored(&page).state(id)), [State::Done; 3]);
+    assert_eq!(
+        ["01-a", "02-a", "03-a"].map(|id| stored(&page).state(id)),
+        [ExerciseState::Done; 3]
+    );
 }
 
 #[test]
@@ -108,7 +111,7 @@ fn a_damaged_progress_is_set_aside_and_a_later_one_is_left_alone() {
     let damaged = solved("01-a") + "(";
     let page = Page::with(Files::from([(PROGRESS.to_owned(), damaged.clone())]), "home");
     assert_eq!(page.files[&format!("{PROGRESS}.bozuk")], damaged);
-    assert_eq!(stored(&page).state("01-a"), State::Done);
+    assert_eq!(stored(&page).state("01-a"), ExerciseState::Done);
 
     let later = Files::from([(PROGRESS.to_owned(), "(version: 99, exercises: {})".to_owned())]);
     let mut page = Page::with(later.clone(), "home");

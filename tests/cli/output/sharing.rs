@@ -1,7 +1,7 @@
 //! Several programs in one folder, and the terminal that the dashboard shares with the shell.
 
 use prova::course::embedded_assets::exercise_ids;
-use prova::course::learner_progress::{Progress, parse};
+use prova::course::learner_progress::{LearnerProgress, parse};
 
 use super::{code, ends, err, has, names, place, put, read, start, type_into, until};
 
@@ -9,7 +9,7 @@ const PROGRESS: &str = ".prova/ilerleme.ron";
 const SESSION: &str = ".prova/oturum.ron";
 const EXERCISE: &str = "14-b-alarmi-kisalt";
 
-fn progress(here: &std::path::Path) -> Progress {
+fn progress(here: &std::path::Path) -> LearnerProgress {
     parse(PROGRESS, &read(here, PROGRESS)).value.unwrap()
 }
 

@@ -11,7 +11,7 @@ use std::time::Duration;
 use serde_json::{Value, json};
 
 use crate::course::Exercise;
-use crate::course::embedded_assets::DESK;
+use crate::course::embedded_assets::WORKSPACE_DIR;
 use crate::texts::grade_command::Grading;
 use crate::texts::{Key as _, Lang};
 
@@ -32,7 +32,7 @@ pub(super) struct Student {
 
 impl Student {
     pub(super) fn has_started(&self, id: &str) -> bool {
-        self.workspace.as_ref().is_some_and(|folder| folder.join(DESK).join(id).is_dir())
+        self.workspace.as_ref().is_some_and(|folder| folder.join(WORKSPACE_DIR).join(id).is_dir())
     }
 }
 
@@ -60,7 +60,7 @@ fn subfolders(folder: &Path) -> io::Result<Vec<PathBuf>> {
 }
 
 fn find_workspace(folder: &Path, depth: usize) -> Option<PathBuf> {
-    if folder.join(DESK).is_dir() {
+    if folder.join(WORKSPACE_DIR).is_dir() {
         return Some(folder.to_owned());
     }
     let depth = depth.checked_sub(1)?;

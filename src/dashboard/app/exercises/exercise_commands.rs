@@ -1,7 +1,7 @@
 //! Exercise commands other than answering: hints, the exercise list, reset, solution and editor.
 
-use crate::course::exercise_schema::spoken;
-use crate::course::{State, embedded_assets};
+use crate::course::exercise_schema::localized_exercise;
+use crate::course::{ExerciseState, embedded_assets};
 use crate::dashboard::app::Effect;
 use crate::dashboard::app::build_screen::Cache;
 use crate::dashboard::app::kubectl_prompt::Prompt;
@@ -50,13 +50,13 @@ impl Exercises {
     pub(crate) fn ask_exercises(&self, ui: &mut UiState) {
         let (lang, ascii) = (ui.look.lang, ui.look.ascii);
         let ids = embedded_assets::exercise_ids();
-        let done = ids.iter().filter(|id| self.progress.state(id) == State::Done).count();
+        let done = ids.iter().filter(|id| self.progress.state(id) == ExerciseState::Done).count();
         let args = [("done", done.to_string()), ("all", ids.len().to_string())];
         let title = Say::ListTitle.fill(lang, &args);
         let here = self.sitting.as_ref().map(|sitting| sitting.exercise.id.clone());
         let chosen = ids.iter().position(|id| here.as_deref() == Some(*id));
         let items = ids.iter().filter_map(|id| {
-            let of = spoken(id, lang)?.value?;
+            let of = localized_exercise(id, lang)?.value?;
             let (role, state) = word(self.progress.state(id));
             let args = [("title", of.title.clone()), ("minutes", of.minutes.to_string())];
             let mut about = Text::state(role, state.text(lang), ascii).and(Role::Plain, "  ");
@@ -97,7 +97,7 @@ impl Exercises {
             return;
         };
         let id = &sitting.exercise.id;
-        if !matches!(self.progress.state(id), State::Done | State::Skipped) {
+        if !matches!(self.progress.state(id), ExerciseState::Done | ExerciseState::Skipped) {
             ui.tell(Role::Unknown, ui.words().text(Say::SolutionLater));
             return;
         }
@@ -116,8 +116,8 @@ impl Exercises {
             return;
         }
         let record = self.progress.of(&id);
-        if record.state != State::Done {
-            record.state = State::Skipped;
+        if record.state != ExerciseState::Done {
+            record.state = ExerciseState::Skipped;
         }
         ui.effects.push(Effect::Progress(id.clone()));
         if let Some(next) = next_after(&id, |id| self.progress.state(id)) {
@@ -131,7 +131,7 @@ impl Exercises {
         let Some(sitting) = &self.sitting else {
             return ui.tell(Role::Unknown, ui.words().text(Say::NoExercise));
         };
-        let files = sitting.exercise.desk_files();
+        let files = sitting.exercise.learner_paths();
         if self.is_in_incident() && ui.stage.is_some() {
             kubectl.open_kubectl(ui, self.prompt_greeting());
         } else if files.len() > 1 && !ui.is_in_browser {

@@ -1,7 +1,7 @@
 //! Prompts for the answers to an exercise's questions and writes them into the learner's file.
 
-use crate::course::exercise_schema::{Question, Truth};
-use crate::course::prediction_checks::offered;
+use crate::course::exercise_schema::{ExerciseQuestion, ExpectedAnswer};
+use crate::course::prediction_checks::shuffled_options;
 use crate::dashboard::app::Effect;
 use crate::dashboard::app::prompt_overlay::Ask;
 use crate::dashboard::app::ui_state::UiState;
@@ -40,29 +40,32 @@ impl Exercises {
         };
         let Some(question) = self.sitting.as_deref().and_then(question) else { return };
         let task = self.sitting.as_ref().map_or("", |sitting| sitting.exercise.text());
-        let choices = if let Truth::Text(worded) = &question.is {
+        let choices = if let ExpectedAnswer::Text(worded) = &question.is {
             choices(task, &worded.is, lang)
         } else {
             None
         };
         let how = match &question.is {
-            Truth::Measure(_) | Truth::Count(_) | Truth::Near(_) if question.unit.is_empty() => {
+            ExpectedAnswer::Measure(_) | ExpectedAnswer::Count(_) | ExpectedAnswer::Near(_)
+                if question.unit.is_empty() =>
+            {
                 Say::AnswerCount
             }
-            Truth::First(_) | Truth::Measure(_) | Truth::Count(_) | Truth::Near(_) => {
-                Say::AnswerNumber
-            }
-            Truth::Text(worded) if worded.is.parse::<u64>().is_ok() => Say::AnswerCount,
-            Truth::Text(_) if choices.is_some() => Say::AnswerChoice,
-            Truth::Text(_) => Say::AnswerWord,
-            Truth::Order(_) => Say::AnswerOrder,
+            ExpectedAnswer::First(_)
+            | ExpectedAnswer::Measure(_)
+            | ExpectedAnswer::Count(_)
+            | ExpectedAnswer::Near(_) => Say::AnswerNumber,
+            ExpectedAnswer::Text(worded) if worded.is.parse::<u64>().is_ok() => Say::AnswerCount,
+            ExpectedAnswer::Text(_) if choices.is_some() => Say::AnswerChoice,
+            ExpectedAnswer::Text(_) => Say::AnswerWord,
+            ExpectedAnswer::Order(_) => Say::AnswerOrder,
         };
         let (title, label) = (Say::AnswerTitle.text(lang), Say::AnswerLabel.text(lang));
         ui.ask_titled(Ask::Answer(question.name.clone()), title, Some(label), Vec::new());
         if let Some(overlay) = &mut ui.overlay {
             overlay.text = vec![Text::plain(question.ask.as_str())];
-            if let Truth::Order(ordered) = &question.is {
-                let offered = offered(&ordered.is).into_iter().enumerate();
+            if let ExpectedAnswer::Order(ordered) = &question.is {
+                let offered = shuffled_options(&ordered.is).into_iter().enumerate();
                 let line = |(place, word): (usize, String)| {
                     let args = [("number", (place + 1).to_string()), ("word", word)];
                     Text::plain(Say::Offered.fill(lang, &args))
@@ -88,12 +91,12 @@ impl Exercises {
         let question = question.ok_or_else(unwritable)?;
         let value = value_of(question, typed).map_err(|say| {
             let wanted = match &question.is {
-                Truth::Order(ordered) => ordered.is.len(),
-                Truth::First(_)
-                | Truth::Measure(_)
-                | Truth::Count(_)
-                | Truth::Near(_)
-                | Truth::Text(_) => 1,
+                ExpectedAnswer::Order(ordered) => ordered.is.len(),
+                ExpectedAnswer::First(_)
+                | ExpectedAnswer::Measure(_)
+                | ExpectedAnswer::Count(_)
+                | ExpectedAnswer::Near(_)
+                | ExpectedAnswer::Text(_) => 1,
             };
             say.fill(lang, &[("count", wanted.to_string())])
         })?;
@@ -122,12 +125,12 @@ fn choices(task: &str, right: &str, lang: Lang) -> Option<String> {
 /// A typed answer as the learner's file writes it.
 ///
 /// Errors: what kind of answer the question wants instead.
-fn value_of(question: &Question, typed: &str) -> Result<String, Say> {
+fn value_of(question: &ExerciseQuestion, typed: &str) -> Result<String, Say> {
     let quoted =
         |word: &str| format!("\"{}\"", word.trim().replace('\\', "\\\\").replace('"', "\\\""));
     match &question.is {
-        Truth::Order(ordered) => {
-            let offered = offered(&ordered.is);
+        ExpectedAnswer::Order(ordered) => {
+            let offered = shuffled_options(&ordered.is);
             // A number stands for the word that was offered with it.
             let word = |part: &str| {
                 let number = part.trim().parse::<usize>().ok().and_then(|one| one.checked_sub(1));
@@ -150,8 +153,11 @@ fn value_of(question: &Question, typed: &str) -> Result<String, Say> {
             let words: Vec<String> = words.iter().map(|word| quoted(word)).collect();
             Ok(format!("[{}]", words.join(", ")))
         }
-        Truth::Text(_) => Ok(quoted(typed)),
-        Truth::First(_) | Truth::Measure(_) | Truth::Count(_) | Truth::Near(_) => {
+        ExpectedAnswer::Text(_) => Ok(quoted(typed)),
+        ExpectedAnswer::First(_)
+        | ExpectedAnswer::Measure(_)
+        | ExpectedAnswer::Count(_)
+        | ExpectedAnswer::Near(_) => {
             // People write a decimal comma.
             let number = typed.trim().replace(',', ".");
             let span = number.parse::<Duration>();

@@ -1,6 +1,6 @@
 //! The further seeds on which a repair is played, so that luck alone solves nothing.
 
-use crate::course::grading::Line;
+use crate::course::grading::CheckResult;
 use crate::dashboard::app::Effect;
 use crate::dashboard::app::ui_state::UiState;
 use crate::dashboard::exercise_panel::{Place, Seeds, Standing, fails_on_one_value, next_after};
@@ -13,13 +13,13 @@ use super::Exercises;
 
 impl Exercises {
     /// Counts a further seed; the last one decides whether the exercise is solved.
-    pub(super) fn further(&mut self, ui: &mut UiState, seed: u64, lines: Vec<Line>) {
+    pub(super) fn further(&mut self, ui: &mut UiState, seed: u64, lines: Vec<CheckResult>) {
         let Some(sitting) = &mut self.sitting else { return };
         let Standing::Judged(attempt) = &sitting.standing else { return };
         let (first, seeds) = (attempt.verdict.passed(), &mut sitting.seeds);
         seeds.played += 1;
         // A seed cannot mend what it does not examine, such as a rule about the manifests.
-        let is_examined = |failed: &Line| {
+        let is_examined = |failed: &CheckResult| {
             lines.iter().any(|line| line.name == failed.name)
                 && !fails_on_one_value(&sitting.exercise, failed)
         };

@@ -3,7 +3,7 @@
 
 use crate::api::{Kind, ObjectKey};
 use crate::course::exercise_attempt::FIRST_SEED;
-use crate::course::grading::Line;
+use crate::course::grading::CheckResult;
 use crate::dashboard::app::open_scenario_state::Branch;
 use crate::dashboard::app::selection::Pane;
 use crate::dashboard::app::ui_state::UiState;
@@ -29,7 +29,7 @@ fn object_of(name: &str) -> Option<(Kind, ObjectKey)> {
 
 impl Exercises {
     /// The line that is meant: the chosen one, else the first that failed; with its seed.
-    pub(super) fn meant(&self, ui: &UiState) -> Option<(u64, Line)> {
+    pub(super) fn meant(&self, ui: &UiState) -> Option<(u64, CheckResult)> {
         // The first line of the page is not meant unless the reader, or the verdict, chose it.
         let pane = ui.stage.as_ref().map(|stage| &stage.task_pane);
         let pane = pane.or_else(|| self.sitting.as_ref().map(|sitting| &sitting.pane));
@@ -87,7 +87,7 @@ impl Exercises {
 
     /// `g` in the task: to the moment of the line that is meant; none when there is no such moment,
     /// which is said.
-    pub(crate) fn go_to_meant(&self, ui: &mut UiState) -> Option<(SimTime, Line)> {
+    pub(crate) fn go_to_meant(&self, ui: &mut UiState) -> Option<(SimTime, CheckResult)> {
         let lang = ui.look.lang;
         let Some((seed, line)) = self.meant(ui) else {
             self.tell_nothing_meant(ui);
@@ -145,7 +145,7 @@ impl Exercises {
         let here = lines.filter(|line| {
             !line.held && run_of(ui, line.case.as_deref(), FIRST_SEED) == Some(stage.current)
         });
-        let mark = |line: &Line| {
+        let mark = |line: &CheckResult| {
             let name = Say::Mark.fill(ui.look.lang, &[("name", line.demand.as_str())]);
             Some(StripMark { at: line.at?, kind: MarkKind::Own, name })
         };

@@ -8,7 +8,7 @@ mod open_exercise;
 mod open_incident;
 mod task_keys;
 
-use crate::course::{Progress, State};
+use crate::course::{ExerciseState, LearnerProgress};
 use crate::dashboard::screen_model::Focus;
 use crate::texts::dashboard::kubectl::Kubectl;
 
@@ -22,13 +22,13 @@ pub use open_exercise::News;
 
 #[derive(Debug)]
 pub(super) struct Exercises {
-    progress: Progress,
+    progress: LearnerProgress,
     /// The exercise that is open; its runs stand on the stage.
     sitting: Option<Box<Sitting>>,
 }
 
 impl Exercises {
-    pub(super) fn new(progress: Progress) -> Exercises {
+    pub(super) fn new(progress: LearnerProgress) -> Exercises {
         Exercises { progress, sitting: None }
     }
 
@@ -51,8 +51,8 @@ impl Exercises {
 
     /// Records an exercise as skipped, unless it is solved.
     pub(super) fn mark_skipped(&mut self, ui: &mut UiState, id: &str) {
-        if self.progress.state(id) != State::Done {
-            self.progress.of(id).state = State::Skipped;
+        if self.progress.state(id) != ExerciseState::Done {
+            self.progress.of(id).state = ExerciseState::Skipped;
             ui.effects.push(Effect::Progress(id.to_owned()));
         }
     }
@@ -72,22 +72,22 @@ impl Exercises {
         self.sitting.is_some() && focus.is_none_or(|focus| focus == Focus::Task)
     }
 
-    pub(super) fn progress(&self) -> &Progress {
+    pub(super) fn progress(&self) -> &LearnerProgress {
         &self.progress
     }
 
     /// Whether the exercise was solved.
     fn is_done(&self) -> bool {
         let id = self.sitting.as_ref().map(|sitting| sitting.exercise.id.as_str());
-        id.is_some_and(|id| self.progress.state(id) == State::Done)
+        id.is_some_and(|id| self.progress.state(id) == ExerciseState::Done)
     }
 
     pub(super) fn open_exercise(&self) -> Option<&str> {
         self.sitting.as_ref().map(|sitting| sitting.exercise.id.as_str())
     }
 
-    pub(super) fn take_progress(&mut self, ui: &mut UiState, other: &Progress) {
-        self.progress.take_all_better(other);
+    pub(super) fn take_progress(&mut self, ui: &mut UiState, other: &LearnerProgress) {
+        self.progress.merge(other);
         ui.cache = Cache::default();
     }
 }

@@ -7,10 +7,10 @@
 use std::sync::Arc;
 
 use crate::course::exercise_attempt::FIRST_SEED;
-use crate::course::exercise_revision::Revision;
-use crate::course::exercise_schema::{Kind, Part, spoken};
-use crate::course::grading::{Line, Work};
-use crate::course::{Attempt, Exercise, State, Stretch, embedded_assets};
+use crate::course::exercise_revision::RevisionStatus;
+use crate::course::exercise_schema::{ExerciseKind, ScenarioPart, localized_exercise};
+use crate::course::grading::{CheckResult, Submission};
+use crate::course::{Exercise, ExerciseAttempt, ExerciseState, GradedRun, embedded_assets};
 use crate::dashboard::app::Effect;
 use crate::dashboard::app::build_screen::Cache;
 use crate::dashboard::app::kubectl_prompt::Prompt;
@@ -47,7 +47,7 @@ pub enum News {
         /// The file's text.
         text: String,
         /// What became of it.
-        attempt: Box<Attempt>,
+        attempt: Box<ExerciseAttempt>,
         /// The learner has just saved it, so it counts.
         saved: bool,
     },
@@ -56,7 +56,7 @@ pub enum News {
         /// The seed.
         seed: u64,
         /// Its lines.
-        lines: Vec<Line>,
+        lines: Vec<CheckResult>,
     },
 }
 
@@ -77,9 +77,9 @@ pub(super) struct Sitting {
     /// The files of a repair are as they were handed out.
     pub(super) is_untried: bool,
     /// The revision of the exercise that the learner's folder shows.
-    folder: Revision,
+    folder: RevisionStatus,
     /// The same with what the last save shows.
-    pub(super) revision: Revision,
+    pub(super) revision: RevisionStatus,
 }
 
 impl Exercises {
@@ -90,8 +90,8 @@ impl Exercises {
         id: &str,
     ) -> Result<(), String> {
         let lang = ui.look.lang;
-        let loaded =
-            spoken(id, lang).ok_or_else(|| Course::NoExercise.fill(lang, &[("id", id)]))?;
+        let loaded = localized_exercise(id, lang)
+            .ok_or_else(|| Course::NoExercise.fill(lang, &[("id", id)]))?;
         let wrong = crate::course::ron_loader::errors(&loaded, lang);
         let exercise = loaded.value.ok_or(wrong)?;
         if exercise.program.is_some() && ui.is_in_browser {
@@ -112,8 +112,8 @@ impl Exercises {
             pane: Pane::default(),
             answers: false,
             is_untried: false,
-            folder: Revision::Current,
-            revision: Revision::Current,
+            folder: RevisionStatus::Current,
+            revision: RevisionStatus::Current,
         }));
         ui.effects.push(Effect::Sit(id.to_owned()));
         Ok(())
@@ -123,7 +123,9 @@ impl Exercises {
     pub(crate) fn translate_exercise(&mut self, ui: &mut UiState, kubectl: &mut Prompt) {
         let Some(sitting) = &mut self.sitting else { return };
         let id = sitting.exercise.id.clone();
-        let Some(exercise) = spoken(&id, ui.look.lang).and_then(|it| it.value) else { return };
+        let Some(exercise) = localized_exercise(&id, ui.look.lang).and_then(|it| it.value) else {
+            return;
+        };
         sitting.exercise = exercise;
         ui.effects.push(Effect::Sit(id));
         if self.is_in_incident() && ui.stage.is_some() {
@@ -131,7 +133,7 @@ impl Exercises {
         }
     }
 
-    pub(crate) fn set_revision(&mut self, folder: Revision) {
+    pub(crate) fn set_revision(&mut self, folder: RevisionStatus) {
         let Some(sitting) = &mut self.sitting else { return };
         (sitting.folder, sitting.revision) = (folder, folder.with_work(&sitting.exercise, None));
     }
@@ -159,13 +161,13 @@ impl Exercises {
                     let record = self.progress.exercises.get(&sitting.exercise.id);
                     revision = revision.with_failure(record, &text);
                 }
-                revision.remove_blame(&mut attempt.verdict, ui.look.lang);
-                attempt.verdict.conceal(&sitting.exercise, &text);
+                revision.neutralize_messages(&mut attempt.verdict, ui.look.lang);
+                attempt.verdict.hide_causes(&sitting.exercise, &text);
                 sitting.is_untried =
-                    sitting.exercise.has_seeds() && sitting.exercise.is_start(&text);
+                    sitting.exercise.needs_more_seeds() && sitting.exercise.is_starter_text(&text);
                 sitting.revision = revision;
                 self.judged(ui, kubectl, (text, attempt), saved);
-                if failed && revision != Revision::Current && (saved || ui.notice.is_none()) {
+                if failed && revision != RevisionStatus::Current && (saved || ui.notice.is_none()) {
                     ui.tell(Role::Warning, ui.words().text(Compatibility::OtherRevision));
                 }
             }
@@ -177,7 +179,7 @@ impl Exercises {
         &mut self,
         ui: &mut UiState,
         kubectl: &mut Prompt,
-        (text, attempt): (String, Box<Attempt>),
+        (text, attempt): (String, Box<ExerciseAttempt>),
         saved: bool,
     ) {
         let lang = ui.look.lang;
@@ -193,7 +195,7 @@ impl Exercises {
             ui.effects.push(Effect::Progress(id.clone()));
         }
         // Answers have one seed only; scenarios must pass the further seeds, too.
-        if verdict.passed() && !sitting.exercise.has_seeds() {
+        if verdict.passed() && !sitting.exercise.needs_more_seeds() {
             self.progress.solved(&id, &text, 0);
             ui.effects.push(Effect::Progress(id.clone()));
         }
@@ -201,7 +203,7 @@ impl Exercises {
         let unanswered = verdict.open.first().cloned();
         let open = unanswered.clone().map(Place::Question);
         // Behind what is solved stand its reasons, then the way on: all that comes into sight.
-        let solved = verdict.passed() && !sitting.exercise.has_seeds();
+        let solved = verdict.passed() && !sitting.exercise.needs_more_seeds();
         let next = next_after(&id, |id| self.progress.state(id)).filter(|_| solved);
         let place = first.or(open).or(next.map(|next| Place::Exercise(next.to_owned())));
         // Who has just come reads the task first.
@@ -247,7 +249,7 @@ impl Exercises {
         &mut self,
         ui: &mut UiState,
         opened: Opened,
-        (old, cases): (Option<Box<Stage>>, Vec<Stretch>),
+        (old, cases): (Option<Box<Stage>>, Vec<GradedRun>),
         passed: bool,
     ) {
         let Some(sitting) = &mut self.sitting else { return };
@@ -296,7 +298,7 @@ impl Exercises {
 
     /// What stands on top while no run is open.
     pub(crate) fn why_no_run(&self) -> Say {
-        let bets = self.sitting.as_ref().is_some_and(|it| it.exercise.kind == Kind::T);
+        let bets = self.sitting.as_ref().is_some_and(|it| it.exercise.kind == ExerciseKind::T);
         if bets { Say::NoRun } else { Say::NoRunYet }
     }
 
@@ -304,10 +306,10 @@ impl Exercises {
     pub(crate) fn task_page(&self, ui: &UiState) -> Page {
         let Some(sitting) = &self.sitting else { return Page::default() };
         let id = sitting.exercise.id.as_str();
-        let none = crate::course::Record::default();
+        let none = crate::course::ExerciseRecord::default();
         let before = |one: &&str| {
             let chapter = |id: &str| id.split('-').next().unwrap_or_default().to_owned();
-            chapter(one) < chapter(id) && self.progress.state(one) == State::Skipped
+            chapter(one) < chapter(id) && self.progress.state(one) == ExerciseState::Skipped
         };
         let skipped: Vec<&str> =
             embedded_assets::exercise_ids().into_iter().filter(before).collect();
@@ -381,8 +383,8 @@ impl Exercises {
         let Some(sitting) = &self.sitting else { return };
         let exercise = &sitting.exercise;
         let open = !exercise.kind.answers()
-            && !exercise.has_stage()
-            && !exercise.keep.contains(&Part::Steps);
+            && !exercise.has_hidden_scenario()
+            && !exercise.keep.contains(&ScenarioPart::Steps);
         // A manifest is found from another place by another name.
         if !open || matches!(action.action, Action::Apply(_)) {
             return;
@@ -443,7 +445,7 @@ fn in_short(why: &str, lang: Lang) -> String {
 }
 
 /// What a save is answered with.
-fn toast(attempt: &Attempt, lang: Lang) -> (Role, String) {
+fn toast(attempt: &ExerciseAttempt, lang: Lang) -> (Role, String) {
     let verdict = &attempt.verdict;
     if !verdict.open.is_empty() {
         let args = [("count", verdict.open.len().to_string())];
@@ -462,13 +464,13 @@ fn toast(attempt: &Attempt, lang: Lang) -> (Role, String) {
 
 /// What is opened for a verdict: the plain run with the learner's text, so that a session of it can
 /// be saved.
-fn opened(exercise: &Exercise, text: &str, attempt: &Attempt) -> Option<Opened> {
+fn opened(exercise: &Exercise, text: &str, attempt: &ExerciseAttempt) -> Option<Opened> {
     let first = attempt.runs.first()?;
     let file = exercise.desk_file();
     let (name, text) = match &attempt.work {
-        Work::Scenario(_) if exercise.has_stage() => (file, None),
-        Work::Scenario(_) => (file, with_field(text, &["seed"], &FIRST_SEED.to_string())),
-        Work::Answers(_) => {
+        Submission::Scenario(_) if exercise.has_hidden_scenario() => (file, None),
+        Submission::Scenario(_) => (file, with_field(text, &["seed"], &FIRST_SEED.to_string())),
+        Submission::Answers(_) => {
             let text = embedded_assets::text(&first.file).map(str::to_owned);
             (first.file.clone(), text)
         }

@@ -4,8 +4,8 @@
 
 use std::sync::Arc;
 
-use crate::course::grading_texts::Grading;
-use crate::course::{Work, incident_journal};
+use crate::course::grading_texts::GradingMessage;
+use crate::course::{Submission, incident_journal};
 use crate::dashboard::app::Effect;
 use crate::dashboard::app::kubectl_prompt::Prompt;
 use crate::dashboard::app::open_scenario_state::{Opened, Stage};
@@ -111,7 +111,7 @@ impl Exercises {
     pub(super) fn show_incident(&mut self, ui: &mut UiState, kubectl: &mut Prompt, is_asked: bool) {
         let Some(sitting) = &mut self.sitting else { return };
         let Standing::Judged(attempt) = &sitting.standing else { return };
-        let Work::Scenario(both) = &attempt.work else { return };
+        let Submission::Scenario(both) = &attempt.work else { return };
         let (verdict, journal) = (attempt.verdict.clone(), &mut sitting.journal);
         let is_own = journal.checked.take().is_some_and(|it| it == sitting.text)
             || journal.text == sitting.text;
@@ -192,7 +192,7 @@ impl Exercises {
             return false;
         }
         kubectl.echo(line);
-        match (word.as_str(), incident_journal::seconds(rest), &mut ui.stage) {
+        match (word.as_str(), incident_journal::parse_sleep_duration(rest), &mut ui.stage) {
             ("check" | "denetle", ..) => {
                 kubectl.note(Role::Faint, Incidents::Checking.text(lang));
                 self.record_incident(ui, true);
@@ -204,7 +204,9 @@ impl Exercises {
                 self.resume_incident(ui);
                 self.record_incident(ui, false);
             }
-            ("sleep", ..) => kubectl.remark(Role::Warning, Grading::NotATime.text(lang)),
+            ("sleep", ..) => {
+                kubectl.remark(Role::Warning, GradingMessage::InvalidDuration.text(lang))
+            }
             _ => self.print_task(ui, kubectl),
         }
         true
@@ -258,8 +260,12 @@ impl Exercises {
         let (journal, actions) = (&mut sitting.journal, stage.timeline().actions());
         let (command, new) =
             (std::mem::take(&mut journal.command), actions.iter().skip(journal.recorded));
-        journal.text =
-            incident_journal::extended(&journal.text, &command, new, (journal.clock, stage.now()));
+        journal.text = incident_journal::append_requests(
+            &journal.text,
+            &command,
+            new,
+            (journal.clock, stage.now()),
+        );
         (journal.clock, journal.recorded) = (journal.clock.max(stage.now()), actions.len());
         let (file, text) = (sitting.exercise.desk_file(), journal.text.clone());
         if is_checked {

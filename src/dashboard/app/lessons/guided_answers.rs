@@ -2,10 +2,10 @@
 
 use std::sync::Arc;
 
-use crate::course::State;
-use crate::course::exercise_schema::spoken;
-use crate::course::lesson_progress::Outcome;
-use crate::course::lesson_steps::Step;
+use crate::course::ExerciseState;
+use crate::course::exercise_schema::localized_exercise;
+use crate::course::lesson_progress::AnswerOutcome;
+use crate::course::lesson_steps::LessonStep;
 use crate::course::quiz::{Quiz, QuizKind};
 use crate::dashboard::app::exercises::Exercises;
 use crate::dashboard::app::prompt_actions::Doing;
@@ -133,21 +133,21 @@ impl Lessons {
     pub(super) fn input(&self, ui: &UiState, exercises: &Exercises) -> Option<(Input, usize)> {
         let guide = self.guide.as_ref().filter(|_| !exercises.is_open())?;
         match guide.current() {
-            Step::Predict(asked) if !asked.options.is_empty() => {
+            LessonStep::Predict(asked) if !asked.options.is_empty() => {
                 Some((Input::One, asked.options.len()))
             }
-            Step::Exercise(id) => {
+            LessonStep::Exercise(id) => {
                 Some((Input::One, self.exercise_options(ui, exercises, id).len()))
             }
-            Step::Question(question) if guide.form.given.is_none() => {
+            LessonStep::Question(question) if guide.form.given.is_none() => {
                 Some((Input::of(question), question.options().len()))
             }
-            Step::Read(_)
-            | Step::Predict(_)
-            | Step::Watch(_)
-            | Step::Kubectl(_)
-            | Step::Question(_)
-            | Step::Summary => None,
+            LessonStep::Read(_)
+            | LessonStep::Predict(_)
+            | LessonStep::WatchStep(_)
+            | LessonStep::Kubectl(_)
+            | LessonStep::Question(_)
+            | LessonStep::Summary => None,
         }
     }
 
@@ -171,16 +171,16 @@ impl Lessons {
         if answer.is_none() && !std::mem::replace(&mut form.is_warned, true) {
             return;
         }
-        let record = self.lessons.of(&lesson.head.id);
+        let record = self.lessons.of(&lesson.front_matter.id);
         self.unsaved.lessons = true;
         match lesson.steps.get(guide.step) {
-            Some(Step::Question(question)) => {
+            Some(LessonStep::Question(question)) => {
                 if let Some(answer) = &answer {
-                    record.answered(&question.id, Outcome::of(question.accepts(answer)));
+                    record.answered(&question.id, AnswerOutcome::of(question.accepts(answer)));
                 }
                 (form.given, guide.page) = (Some(answer.unwrap_or_default()), 0);
             }
-            Some(Step::Exercise(id)) => {
+            Some(LessonStep::Exercise(id)) => {
                 match self.exercise_options(cx.ui, cx.exercises, id).get(cursor.unwrap_or(0)) {
                     Some(Path::Begin) => self.begin_exercise(cx, id),
                     Some(Path::Later) => self.skip_step(cx),
@@ -188,7 +188,7 @@ impl Lessons {
                 }
             }
             step => {
-                if let (Some(Step::Predict(asked)), Some(guess)) = (step, cursor) {
+                if let (Some(LessonStep::Predict(asked)), Some(guess)) = (step, cursor) {
                     record.guesses.insert(asked.name.clone(), guess);
                 }
                 self.next_step(cx);
@@ -203,13 +203,15 @@ impl Lessons {
         exercises: &Exercises,
         id: &str,
     ) -> Vec<Path> {
-        let exercise = spoken(id, ui.look.lang).and_then(|loaded| loaded.value);
+        let exercise = localized_exercise(id, ui.look.lang).and_then(|loaded| loaded.value);
         let has_trouble = self.guide.as_ref().is_some_and(|guide| guide.trouble.is_some());
         let opens = !has_trouble && exercise.is_some_and(|exercise| exercise.program.is_none());
         match (opens, exercises.progress().state(id)) {
             (false, _) => vec![Path::GoOn],
-            (true, State::Done) => vec![Path::GoOn, Path::Begin],
-            (true, State::New | State::Tried | State::Skipped) => vec![Path::Begin, Path::Later],
+            (true, ExerciseState::Done) => vec![Path::GoOn, Path::Begin],
+            (true, ExerciseState::New | ExerciseState::Tried | ExerciseState::Skipped) => {
+                vec![Path::Begin, Path::Later]
+            }
         }
     }
 

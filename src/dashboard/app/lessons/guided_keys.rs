@@ -1,6 +1,6 @@
 //! The keys of the guided path, and its key bar.
 
-use crate::course::lesson_steps::Step;
+use crate::course::lesson_steps::LessonStep;
 use crate::dashboard::app::exercises::Exercises;
 use crate::dashboard::app::kubectl_prompt::Prompt;
 use crate::dashboard::app::open_scenario_state::Stage;
@@ -37,7 +37,7 @@ impl Lessons {
     pub(crate) fn press_on_path(&mut self, cx: &mut LessonContext<'_>, press: Press) -> KeyOutcome {
         let Some(guide) = &self.guide else { return KeyOutcome::Ignored };
         let (command, is_watching) = (cx.ui.keys.command_of(press), guide.phase.is_watching());
-        let is_kubectl = matches!(guide.current(), Step::Kubectl(_)) && cx.ui.stage.is_some();
+        let is_kubectl = matches!(guide.current(), LessonStep::Kubectl(_)) && cx.ui.stage.is_some();
         if cx.exercises.is_open() {
             return self.press_in_exercise(cx, press);
         } else if self.is_trying(cx.ui, cx.kubectl) {
@@ -112,17 +112,17 @@ impl Lessons {
         let is_answered = input.is_some_and(|(how, count)| guide.form.answer(how, count).is_some());
         let enter = match guide.current() {
             _ if input.is_some() && !is_answered && guide.form.is_warned => Path::BarPass,
-            Step::Predict(_) => Path::BarWatch,
-            Step::Question(_) if input.is_some() => Path::BarAnswer,
-            Step::Watch(_) if guide.phase.is_watching() => Path::BarForward,
-            Step::Kubectl(_) if has_run => Path::BarPrompt,
-            Step::Summary if self.neighbour(1).is_some() => Path::BarNextChapter,
-            Step::Read(_)
-            | Step::Watch(_)
-            | Step::Kubectl(_)
-            | Step::Exercise(_)
-            | Step::Question(_)
-            | Step::Summary => Path::BarOn,
+            LessonStep::Predict(_) => Path::BarWatch,
+            LessonStep::Question(_) if input.is_some() => Path::BarAnswer,
+            LessonStep::WatchStep(_) if guide.phase.is_watching() => Path::BarForward,
+            LessonStep::Kubectl(_) if has_run => Path::BarPrompt,
+            LessonStep::Summary if self.neighbour(1).is_some() => Path::BarNextChapter,
+            LessonStep::Read(_)
+            | LessonStep::WatchStep(_)
+            | LessonStep::Kubectl(_)
+            | LessonStep::Exercise(_)
+            | LessonStep::Question(_)
+            | LessonStep::Summary => Path::BarOn,
         };
         let how = input.map(|(how, _)| how);
         let is_first = guide.step == 0 && guide.page == 0 && self.neighbour(-1).is_none();

@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use crate::course::lesson_steps::{Commands, Step};
+use crate::course::lesson_steps::{CommandsStep, LessonStep};
 use crate::dashboard::app::Effect;
 use crate::dashboard::app::kubectl_prompt::Prompt;
 use crate::dashboard::app::playback_controls::Pace;
@@ -42,9 +42,9 @@ pub(super) struct Trying {
 }
 
 impl Lessons {
-    fn commands(&self) -> Option<&Commands> {
+    fn commands(&self) -> Option<&CommandsStep> {
         let step = self.guide.as_ref()?.current();
-        if let Step::Kubectl(commands) = step { Some(commands) } else { None }
+        if let LessonStep::Kubectl(commands) = step { Some(commands) } else { None }
     }
 
     /// Whether the keys go to the prompt of a kubectl step.
@@ -72,7 +72,7 @@ impl Lessons {
         &mut self,
         ui: &mut UiState,
         kubectl: &mut Prompt,
-        commands: &Commands,
+        commands: &CommandsStep,
     ) {
         self.open_for_step(ui, &commands.moment.scenario, EXTENSION);
         let (Some(guide), Some(stage)) = (&mut self.guide, &mut ui.stage) else { return };
@@ -203,7 +203,9 @@ impl Lessons {
         let (is_waiting, is_seeking) = (kubectl.is_waiting(), self.is_chasing(ui));
         let Some(guide) = self.guide.as_mut().filter(|_| !is_seeking) else { return false };
         let (lesson, trying) = (Arc::clone(&guide.lesson), &mut guide.trying);
-        let Some(Step::Kubectl(commands)) = lesson.steps.get(guide.step) else { return false };
+        let Some(LessonStep::Kubectl(commands)) = lesson.steps.get(guide.step) else {
+            return false;
+        };
         let has_turned = std::mem::replace(&mut trying.plays, is_waiting) != is_waiting;
         let is_over = !is_waiting && trying.done == commands.lines.len() && trying.comments == 0;
         if has_turned && is_waiting {

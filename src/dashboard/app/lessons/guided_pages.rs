@@ -1,8 +1,8 @@
 //! What each step of the guided path shows.
 
 use crate::course::chapter::ProseBlock;
-use crate::course::exercise_schema::spoken;
-use crate::course::lesson_steps::{Prediction, Step, Watch};
+use crate::course::exercise_schema::localized_exercise;
+use crate::course::lesson_steps::{LessonStep, Prediction, WatchStep};
 use crate::course::quiz::{Quiz, QuizKind};
 use crate::dashboard::app::exercises::Exercises;
 use crate::dashboard::app::kubectl_prompt::Prompt;
@@ -66,12 +66,18 @@ impl Lessons {
         let page = chosen.unwrap_or(guide.page).min(count.saturating_sub(1));
         let here = if guide.phase.is_watching() { Path::PartWatch } else { guide.part(guide.step) };
         let mut own: Vec<Path> = (0..steps.len()).map(|place| guide.part(place)).collect();
-        own.extend(steps.iter().any(|it| matches!(it, Step::Watch(_))).then_some(Path::PartWatch));
+        own.extend(
+            steps
+                .iter()
+                .any(|it| matches!(it, LessonStep::WatchStep(_)))
+                .then_some(Path::PartWatch),
+        );
         let parts = PARTS.iter().filter(|part| own.contains(part));
         let numbers = [("page", (page + 1).to_string()), ("pages", count.to_string())];
         Some(LessonCard {
-            chapter: Path::Chapter.fill(lang, &[("number", number_of(&guide.lesson.head.id))]),
-            title: guide.lesson.head.name(lang).to_owned(),
+            chapter: Path::Chapter
+                .fill(lang, &[("number", number_of(&guide.lesson.front_matter.id))]),
+            title: guide.lesson.front_matter.name(lang).to_owned(),
             parts: parts.map(|part| (part.text(lang).to_owned(), *part == here)).collect(),
             count: format!("{}/{}", guide.step + 1, steps.len()),
             place: card_place(ui, kubectl, exercises),
@@ -82,11 +88,11 @@ impl Lessons {
     }
 
     fn guess(&self, guide: &Guide, asked: &Prediction) -> Option<usize> {
-        self.lessons.chapters.get(&guide.lesson.head.id)?.guesses.get(&asked.name).copied()
+        self.lessons.chapters.get(&guide.lesson.front_matter.id)?.guesses.get(&asked.name).copied()
     }
 
     fn card_heading(&self, ui: &UiState, guide: &Guide) -> Text {
-        let (lang, Step::Watch(watch)) = (ui.look.lang, guide.current()) else {
+        let (lang, LessonStep::WatchStep(watch)) = (ui.look.lang, guide.current()) else {
             return Text::default();
         };
         if guide.phase.is_watching() {
@@ -99,7 +105,7 @@ impl Lessons {
             let state = |name: &str| Text::state(Role::Mark, name, ui.look.ascii);
             return name.map(|bookmark| state(&bookmark.name.value)).unwrap_or_default();
         };
-        let (role, say) = match self.guess(guide, asked).zip(asked.right) {
+        let (role, say) = match self.guess(guide, asked).zip(asked.correct) {
             Some((guess, right)) if guess == right => (Role::Good, Path::GuessedRight),
             Some(_) => (Role::Warning, Path::GuessedWrong),
             None => return Text::new(Role::Title, Path::ResultTitle.text(lang)),
@@ -117,19 +123,19 @@ impl Lessons {
         let trouble = guide.trouble.as_ref().and_then(|why| why.lines().next());
         let mut all: Vec<Paragraph> =
             trouble.map(|why| Paragraph::of(Text::new(Role::Bad, why))).into_iter().collect();
-        let is_read = matches!(guide.current(), Step::Read(_));
+        let is_read = matches!(guide.current(), LessonStep::Read(_));
         if guide.lesson.lang != ui.look.lang && is_read {
             all.push(say(ui, Role::Warning, Path::Untranslated));
         }
         all.extend(match guide.current() {
-            Step::Read(blocks) => prose(blocks, ui.look.size.0),
-            Step::Predict(asked) => prediction_text(ui, guide, asked),
-            Step::Watch(watch) => self.watch_text(ui, guide, watch, place),
-            Step::Kubectl(_) if ui.stage.is_none() => Vec::new(),
-            Step::Kubectl(_) => vec![say(ui, Role::Plain, Path::PromptClosed)],
-            Step::Exercise(id) => self.exercise_text(ui, exercises, guide, id),
-            Step::Question(question) => question_text(ui, guide, question),
-            Step::Summary => self.summary_text(ui, exercises, guide),
+            LessonStep::Read(blocks) => prose(blocks, ui.look.size.0),
+            LessonStep::Predict(asked) => prediction_text(ui, guide, asked),
+            LessonStep::WatchStep(watch) => self.watch_text(ui, guide, watch, place),
+            LessonStep::Kubectl(_) if ui.stage.is_none() => Vec::new(),
+            LessonStep::Kubectl(_) => vec![say(ui, Role::Plain, Path::PromptClosed)],
+            LessonStep::Exercise(id) => self.exercise_text(ui, exercises, guide, id),
+            LessonStep::Question(question) => question_text(ui, guide, question),
+            LessonStep::Summary => self.summary_text(ui, exercises, guide),
         });
         if guide.step == 0 && is_read && self.neighbour(-1).is_none() {
             all.push(say(ui, Role::Faint, Path::Welcome));
@@ -141,7 +147,7 @@ impl Lessons {
         &self,
         ui: &UiState,
         guide: &Guide,
-        watch: &Watch,
+        watch: &WatchStep,
         place: Place,
     ) -> Vec<Paragraph> {
         let columns = ui.look.size.0;
@@ -156,7 +162,7 @@ impl Lessons {
         let guess = option(self.guess(guide, asked));
         let guess = guess.unwrap_or(Path::NoGuess.text(ui.look.lang));
         let mut all = vec![named(ui, Path::YourGuess, Role::Plain, guess)];
-        all.push(match option(asked.right) {
+        all.push(match option(asked.correct) {
             Some(right) => named(ui, Path::Outcome, Role::Strong, right),
             None => say(ui, Role::Plain, Path::CompareYourself).joined(),
         });
@@ -178,7 +184,7 @@ impl Lessons {
         id: &str,
     ) -> Vec<Paragraph> {
         let lang = ui.look.lang;
-        let exercise = spoken(id, lang).and_then(|loaded| loaded.value);
+        let exercise = localized_exercise(id, lang).and_then(|loaded| loaded.value);
         let title = exercise.as_ref().map_or(id, |exercise| &exercise.title).to_owned();
         let args = [&guide.among_its_kind()[..], &[("title", title)]].concat();
         let is_incident = exercise.as_ref().is_some_and(|exercise| exercise.incident.is_some());
@@ -205,7 +211,7 @@ impl Lessons {
     }
 
     fn summary_text(&self, ui: &UiState, exercises: &Exercises, guide: &Guide) -> Vec<Paragraph> {
-        let (lang, id) = (ui.look.lang, &guide.lesson.head.id);
+        let (lang, id) = (ui.look.lang, &guide.lesson.front_matter.id);
         let outline = |id: &str| outlines().iter().find(|outline| outline.head.id == id);
         let mut all = vec![say(ui, Role::Title, Path::ChapterDone)];
         let names =
@@ -286,7 +292,7 @@ fn prediction_text(ui: &UiState, guide: &Guide, asked: &Prediction) -> Vec<Parag
     }
     // The situation stays in sight, as far as there is room. One row is left for the warning.
     let before = guide.step.checked_sub(1).and_then(|step| guide.lesson.steps.get(step));
-    let Some(Step::Read(blocks)) = before else { return all };
+    let Some(LessonStep::Read(blocks)) = before else { return all };
     let size = (columns, ui.look.size.1.saturating_sub(u16::from(!guide.form.is_warned)));
     let with = |from: usize| [prose(&blocks[from..], columns), all.clone()].concat();
     let mut longer = (0..blocks.len()).map(with);

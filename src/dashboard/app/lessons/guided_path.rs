@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use crate::course::chapter::ProseBlock;
 use crate::course::lesson_progress::LessonProgress;
-use crate::course::lesson_steps::{FILE_NAME_LEVEL, Lesson, Step, Watch, lesson};
+use crate::course::lesson_steps::{FILE_NAME_LEVEL, Lesson, LessonStep, WatchStep, load_lesson};
 use crate::dashboard::app::build_screen;
 use crate::dashboard::app::open_scenario_state::Stage;
 use crate::dashboard::app::prompt_actions::Doing;
@@ -53,33 +53,35 @@ pub(super) enum Way {
 }
 
 impl Guide {
-    pub(super) fn current(&self) -> &Step {
-        self.lesson.steps.get(self.step).unwrap_or(&Step::Summary)
+    pub(super) fn current(&self) -> &LessonStep {
+        self.lesson.steps.get(self.step).unwrap_or(&LessonStep::Summary)
     }
 
     /// The word of the step indicator for a step.
     pub(super) fn part(&self, place: usize) -> Path {
         let before = self.lesson.steps.iter().take(place).rev();
         let mut turns = before.filter_map(|step| match step {
-            Step::Predict(_) => Some(false),
-            Step::Watch(watch) => watch.answers.as_ref().map(|_| true),
-            Step::Read(_)
-            | Step::Kubectl(_)
-            | Step::Exercise(_)
-            | Step::Question(_)
-            | Step::Summary => None,
+            LessonStep::Predict(_) => Some(false),
+            LessonStep::WatchStep(watch) => watch.answers.as_ref().map(|_| true),
+            LessonStep::Read(_)
+            | LessonStep::Kubectl(_)
+            | LessonStep::Exercise(_)
+            | LessonStep::Question(_)
+            | LessonStep::Summary => None,
         });
         let is_answered = turns.next() == Some(true);
         match self.lesson.steps.get(place) {
-            Some(Step::Watch(watch)) if watch.answers.is_some() => Path::PartResult,
-            Some(Step::Read(_) | Step::Watch(_)) if is_answered => Path::PartExplanation,
-            Some(Step::Read(_)) => Path::PartRead,
-            Some(Step::Watch(_)) => Path::PartWatch,
-            Some(Step::Predict(_)) => Path::PartPredict,
-            Some(Step::Kubectl(_)) => Path::PartKubectl,
-            Some(Step::Exercise(_)) => Path::PartExercise,
-            Some(Step::Question(_)) => Path::PartQuiz,
-            Some(Step::Summary) | None => Path::PartSummary,
+            Some(LessonStep::WatchStep(watch)) if watch.answers.is_some() => Path::PartResult,
+            Some(LessonStep::Read(_) | LessonStep::WatchStep(_)) if is_answered => {
+                Path::PartExplanation
+            }
+            Some(LessonStep::Read(_)) => Path::PartRead,
+            Some(LessonStep::WatchStep(_)) => Path::PartWatch,
+            Some(LessonStep::Predict(_)) => Path::PartPredict,
+            Some(LessonStep::Kubectl(_)) => Path::PartKubectl,
+            Some(LessonStep::Exercise(_)) => Path::PartExercise,
+            Some(LessonStep::Question(_)) => Path::PartQuiz,
+            Some(LessonStep::Summary) | None => Path::PartSummary,
         }
     }
 
@@ -123,7 +125,7 @@ impl Lessons {
     pub(crate) fn open_chapter(&mut self, cx: &mut LessonContext<'_>, id: &str) {
         let step = self.lessons.chapters.get(id).map_or(0, |record| record.step);
         self.open_lesson(cx, id, step, Way::Forward);
-        if self.guide.as_ref().is_some_and(|guide| *guide.current() == Step::Summary) {
+        if self.guide.as_ref().is_some_and(|guide| *guide.current() == LessonStep::Summary) {
             self.go_to_step(cx, 0, Way::Forward);
         }
     }
@@ -131,7 +133,7 @@ impl Lessons {
     fn open_lesson(&mut self, cx: &mut LessonContext<'_>, id: &str, step: usize, way: Way) {
         let lang = cx.ui.look.lang;
         let missing = || Err(Path::NoChapter.fill(lang, &[("id", id)]));
-        match lesson(id, lang).unwrap_or_else(missing) {
+        match load_lesson(id, lang).unwrap_or_else(missing) {
             Ok(lesson) => {
                 self.close_step(cx);
                 self.guide = Some(Box::new(Guide {
@@ -157,12 +159,12 @@ impl Lessons {
     pub(crate) fn translate_path(&mut self, cx: &mut LessonContext<'_>) {
         self.unsaved.language = true;
         let Some(guide) = &mut self.guide else { return };
-        let (id, step) = (guide.lesson.head.id.clone(), guide.step);
-        let Some(Ok(lesson)) = lesson(&id, cx.ui.look.lang) else { return };
+        let (id, step) = (guide.lesson.front_matter.id.clone(), guide.step);
+        let Some(Ok(lesson)) = load_lesson(&id, cx.ui.look.lang) else { return };
         let is_alike = lesson.steps.len() == guide.lesson.steps.len();
         guide.lesson = Arc::new(lesson);
         // Work on an exercise or in the prompt is not thrown away for a language.
-        if !is_alike || matches!(guide.current(), Step::Watch(_)) {
+        if !is_alike || matches!(guide.current(), LessonStep::WatchStep(_)) {
             let before = self.unsaved;
             self.open_lesson(cx, &id, step, Way::Forward);
             self.unsaved = before;
@@ -173,7 +175,7 @@ impl Lessons {
     fn close_step(&mut self, cx: &mut LessonContext<'_>) {
         let stage = cx.ui.stage.take();
         if let Some(guide) = &mut self.guide
-            && let (Step::Watch(_), Some(mut stage)) = (guide.current(), stage)
+            && let (LessonStep::WatchStep(_), Some(mut stage)) = (guide.current(), stage)
         {
             stage.stop();
             guide.parked = (stage.branches.len() == 1 && !stage.is_served).then_some(stage);
@@ -200,19 +202,19 @@ impl Lessons {
         guide.page = if way == Way::Back { usize::MAX } else { 0 };
         (guide.form, guide.trying) = (Form::default(), Trying::default());
         (guide.phase, guide.trouble) = (Phase::Still, None);
-        self.lessons.last.clone_from(&lesson.head.id);
-        let record = self.lessons.of(&lesson.head.id);
+        self.lessons.last.clone_from(&lesson.front_matter.id);
+        let record = self.lessons.of(&lesson.front_matter.id);
         (record.step, record.reached) = (guide.step, record.reached.max(guide.step));
         self.unsaved.lessons = true;
         match lesson.steps.get(guide.step) {
-            Some(Step::Predict(asked)) => {
+            Some(LessonStep::Predict(asked)) => {
                 let guess = record.guesses.get(&asked.name).copied();
                 guide.form.cursor = guess.filter(|guess| *guess < asked.options.len());
             }
-            Some(Step::Watch(watch)) => self.begin_watching(cx.ui, watch, way),
-            Some(Step::Kubectl(commands)) => self.begin_trying(cx.ui, cx.kubectl, commands),
-            Some(Step::Exercise(_)) => guide.form.cursor = Some(0),
-            Some(Step::Read(_) | Step::Question(_) | Step::Summary) | None => {}
+            Some(LessonStep::WatchStep(watch)) => self.begin_watching(cx.ui, watch, way),
+            Some(LessonStep::Kubectl(commands)) => self.begin_trying(cx.ui, cx.kubectl, commands),
+            Some(LessonStep::Exercise(_)) => guide.form.cursor = Some(0),
+            Some(LessonStep::Read(_) | LessonStep::Question(_) | LessonStep::Summary) | None => {}
         }
     }
 
@@ -234,9 +236,9 @@ impl Lessons {
         };
         let step = guide.step;
         if is_text(step) && !is_text(step + 1) {
-            self.lessons.of(&guide.lesson.head.id).is_read = true;
+            self.lessons.of(&guide.lesson.front_matter.id).is_read = true;
         }
-        if *guide.current() != Step::Summary {
+        if *guide.current() != LessonStep::Summary {
             return self.go_to_step(cx, step + 1, Way::Forward);
         }
         match self.neighbour(1) {
@@ -263,7 +265,7 @@ impl Lessons {
 
     /// The chapter so many places after the open one.
     pub(super) fn neighbour(&self, by: isize) -> Option<&'static str> {
-        let id = &self.guide.as_ref()?.lesson.head.id;
+        let id = &self.guide.as_ref()?.lesson.front_matter.id;
         let all = outlines().iter().filter(|it| !it.head.draft || it.head.id == *id);
         let all: Vec<&str> = all.map(|outline| outline.head.id.as_str()).collect();
         let here = all.iter().position(|own| own == id)?;
@@ -272,7 +274,7 @@ impl Lessons {
 
     /// Leaves the step out. An unsolved exercise is recorded as skipped.
     pub(crate) fn skip_step(&mut self, cx: &mut LessonContext<'_>) {
-        if let Some(Step::Exercise(id)) = self.guide.as_ref().map(|guide| guide.current()) {
+        if let Some(LessonStep::Exercise(id)) = self.guide.as_ref().map(|guide| guide.current()) {
             cx.exercises.mark_skipped(cx.ui, id);
         }
         self.next_step(cx);
@@ -281,19 +283,20 @@ impl Lessons {
     /// Lists the chapter's steps.
     pub(super) fn ask_step(&self, ui: &mut UiState) {
         let (Some(guide), lang) = (&self.guide, ui.look.lang) else { return };
-        let record = self.lessons.chapters.get(&guide.lesson.head.id);
+        let record = self.lessons.chapters.get(&guide.lesson.front_matter.id);
         let reached = record.map_or(0, |record| record.reached);
         let headings = headings(&guide.lesson, reached, lang);
-        let item = |(place, step): (usize, &Step)| {
+        let item = |(place, step): (usize, &LessonStep)| {
             let about = match step {
-                Step::Read(_) | Step::Watch(Watch { answers: None, .. }) => {
+                LessonStep::Read(_) | LessonStep::WatchStep(WatchStep { answers: None, .. }) => {
                     headings.get(place).cloned().unwrap_or_default()
                 }
-                Step::Kubectl(it) => it.lines.first().cloned().unwrap_or_default(),
-                Step::Exercise(id) | Step::Question(crate::course::quiz::Quiz { id, .. }) => {
-                    id.clone()
+                LessonStep::Kubectl(it) => it.lines.first().cloned().unwrap_or_default(),
+                LessonStep::Exercise(id)
+                | LessonStep::Question(crate::course::quiz::Quiz { id, .. }) => id.clone(),
+                LessonStep::Predict(_) | LessonStep::WatchStep(_) | LessonStep::Summary => {
+                    String::new()
                 }
-                Step::Predict(_) | Step::Watch(_) | Step::Summary => String::new(),
             };
             let name = format!("{:>2} {}", place + 1, guide.part(place).text(lang));
             Item::new(Text::plain(name), Text::new(Role::Faint, about), Doing::LessonStep(place))
@@ -310,7 +313,7 @@ impl Lessons {
         let Some(guide) = &self.guide else { return false };
         if let Some(open_id) = cx.exercises.open_exercise() {
             // Whoever opens another exercise has left the path.
-            if !matches!(guide.current(), Step::Exercise(id) if id == open_id) {
+            if !matches!(guide.current(), LessonStep::Exercise(id) if id == open_id) {
                 self.guide = None;
             }
             return false;
@@ -321,7 +324,7 @@ impl Lessons {
     pub(crate) fn open_quiz(&mut self, cx: &mut LessonContext<'_>, chapter: &str) {
         let before = (self.unsaved, self.lessons.clone());
         self.open_chapter(cx, chapter);
-        let is_question = |step: &Step| matches!(step, Step::Question(_));
+        let is_question = |step: &LessonStep| matches!(step, LessonStep::Question(_));
         let first = self.guide.as_ref().and_then(|it| it.lesson.steps.iter().position(is_question));
         if let Some(step) = first {
             self.go_to_step(cx, step, Way::Forward);
@@ -333,11 +336,11 @@ impl Lessons {
 /// The heading that each step stands under. The first one after a prediction may be its answer, and
 /// is withheld until the result was reached.
 fn headings(lesson: &Lesson, reached: usize, lang: Lang) -> Vec<String> {
-    let (mut current, mut is_answer) = (lesson.head.name(lang).to_owned(), false);
-    let under = |(place, step): (usize, &Step)| {
-        if matches!(step, Step::Watch(Watch { answers: Some(_), .. })) {
+    let (mut current, mut is_answer) = (lesson.front_matter.name(lang).to_owned(), false);
+    let under = |(place, step): (usize, &LessonStep)| {
+        if matches!(step, LessonStep::WatchStep(WatchStep { answers: Some(_), .. })) {
             is_answer = place > reached;
-        } else if let Step::Read(blocks) = step
+        } else if let LessonStep::Read(blocks) = step
             && let Some(ProseBlock::Heading(level, heading)) = blocks.first()
             && *level != FILE_NAME_LEVEL
         {

@@ -1,7 +1,7 @@
 //! Plays a stretch of a run on the guided path, in a few seconds however long it is.
 
-use crate::course::lesson_progress::Outcome;
-use crate::course::lesson_steps::{Step, Watch};
+use crate::course::lesson_progress::AnswerOutcome;
+use crate::course::lesson_steps::{LessonStep, WatchStep};
 use crate::dashboard::app::open_scenario_state::{Opened, Stage, from_shelf, short_name};
 use crate::dashboard::app::playback_controls::Pace;
 use crate::dashboard::app::selection::Pane;
@@ -108,7 +108,7 @@ impl Lessons {
         }
     }
 
-    pub(super) fn begin_watching(&mut self, ui: &mut UiState, watch: &Watch, way: Way) {
+    pub(super) fn begin_watching(&mut self, ui: &mut UiState, watch: &WatchStep, way: Way) {
         let parked = self.guide.as_mut().and_then(|guide| guide.parked.take());
         ui.stage = parked.filter(|stage| short_name(&stage.name) == watch.scenario);
         match &mut ui.stage {
@@ -134,10 +134,13 @@ impl Lessons {
     /// The first guess whose result is shown counts.
     fn record_prediction(&mut self) {
         let Some(guide) = &self.guide else { return };
-        let Step::Watch(Watch { answers: Some(asked), .. }) = guide.current() else { return };
-        let record = self.lessons.of(&guide.lesson.head.id);
+        let LessonStep::WatchStep(WatchStep { answers: Some(asked), .. }) = guide.current() else {
+            return;
+        };
+        let record = self.lessons.of(&guide.lesson.front_matter.id);
         let Some(guess) = record.guesses.get(&asked.name).copied() else { return };
-        let outcome = asked.right.map_or(Outcome::Made, |right| Outcome::of(right == guess));
+        let outcome =
+            asked.correct.map_or(AnswerOutcome::Made, |right| AnswerOutcome::of(right == guess));
         record.predictions.entry(asked.name.clone()).or_insert(outcome);
         self.unsaved.lessons = true;
     }
@@ -180,15 +183,15 @@ impl Lessons {
 }
 
 /// Looks for the step's moment, and sets out once it is known.
-fn find(stage: &mut Stage, step: &Step, plays: bool) -> Phase {
+fn find(stage: &mut Stage, step: &LessonStep, plays: bool) -> Phase {
     let (word, from, is_result) = match step {
-        Step::Watch(watch) => (watch.to.as_deref(), watch.from, watch.answers.is_some()),
-        Step::Kubectl(commands) => (Some(commands.moment.bookmark.as_str()), None, false),
-        Step::Read(_)
-        | Step::Predict(_)
-        | Step::Exercise(_)
-        | Step::Question(_)
-        | Step::Summary => {
+        LessonStep::WatchStep(watch) => (watch.to.as_deref(), watch.from, watch.answers.is_some()),
+        LessonStep::Kubectl(commands) => (Some(commands.moment.bookmark.as_str()), None, false),
+        LessonStep::Read(_)
+        | LessonStep::Predict(_)
+        | LessonStep::Exercise(_)
+        | LessonStep::Question(_)
+        | LessonStep::Summary => {
             return Phase::Still;
         }
     };

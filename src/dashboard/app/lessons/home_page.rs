@@ -2,10 +2,10 @@
 
 use std::sync::LazyLock;
 
-use crate::course::chapter::{Head, chapter_in};
-use crate::course::lesson_progress::{ChapterRecord, Outcome};
-use crate::course::scenario_translations::Texts;
-use crate::course::{State, chapter, embedded_assets, exercise, lesson_steps, quiz};
+use crate::course::chapter::{FrontMatter, localized_chapter};
+use crate::course::lesson_progress::{AnswerOutcome, ChapterRecord};
+use crate::course::scenario_translations::ScenarioTranslations;
+use crate::course::{ExerciseState, chapter, embedded_assets, exercise, lesson_steps, quiz};
 use crate::dashboard::app::exercises::Exercises;
 use crate::dashboard::app::ui_state::UiState;
 use crate::dashboard::page_model::{Block, Column, Page, Role, Row, Table, Target, Text, Tier};
@@ -18,7 +18,7 @@ use super::Lessons;
 /// What the overview needs of a chapter.
 #[derive(Debug)]
 pub(super) struct Outline {
-    pub(super) head: Head,
+    pub(super) head: FrontMatter,
     /// Its title in English.
     english: String,
     /// The names of its predictions, and the ids of its questions.
@@ -92,8 +92,10 @@ impl Lessons {
             let mut cells =
                 vec![Text::plain(number_of(&head.id)), Text::plain(outline.title(ui.look.lang))];
             let [lesson, guesses, exercise_tally, quiz] = self.standing(ui, exercises, outline);
-            let solved =
-                outline.incidents.iter().filter(|id| exercises.progress().state(id) == State::Done);
+            let solved = outline
+                .incidents
+                .iter()
+                .filter(|id| exercises.progress().state(id) == ExerciseState::Done);
             let incidents = tally(ui, (solved.count(), outline.incidents.len()));
             cells.extend([lesson, guesses, exercise_tally, incidents, quiz]);
             cells.push(Text::plain(head.minutes.to_string()));
@@ -120,9 +122,9 @@ impl Lessons {
         };
         let guesses = outline.predictions.iter().fold(Text::default(), |text, name| {
             match record.predictions.get(name) {
-                Some(Outcome::Right) => text.and(Role::Good, "✔ "),
-                Some(Outcome::Wrong) => text.and(Role::Warning, "✖ "),
-                Some(Outcome::Made) => text.and(Role::Plain, "● "),
+                Some(AnswerOutcome::Right) => text.and(Role::Good, "✔ "),
+                Some(AnswerOutcome::Wrong) => text.and(Role::Warning, "✖ "),
+                Some(AnswerOutcome::Made) => text.and(Role::Plain, "● "),
                 None => text.and(Role::Waiting, "○ "),
             }
         });
@@ -133,9 +135,11 @@ impl Lessons {
     /// The solved exercises and the rightly answered questions of a chapter, each with their number.
     fn counts(&self, exercises: &Exercises, outline: &Outline) -> [(usize, usize); 2] {
         let (exercise_ids, questions) = (&outline.head.exercises, &outline.questions);
-        let solved = exercise_ids.iter().filter(|id| exercises.progress().state(id) == State::Done);
+        let solved =
+            exercise_ids.iter().filter(|id| exercises.progress().state(id) == ExerciseState::Done);
         let answers = self.lessons.chapters.get(&outline.head.id).map(|record| &record.quiz);
-        let is_right = |id: &&String| answers.and_then(|all| all.get(*id)) == Some(&Outcome::Right);
+        let is_right =
+            |id: &&String| answers.and_then(|all| all.get(*id)) == Some(&AnswerOutcome::Right);
         [
             (solved.count(), exercise_ids.len()),
             (questions.iter().filter(is_right).count(), questions.len()),
@@ -158,8 +162,9 @@ impl Lessons {
     /// chapter of the first that is still open.
     pub(super) fn current_chapter(&self, exercises: &Exercises) -> String {
         let all = || outlines().iter().map(|outline| &outline.head).filter(|head| !head.draft);
-        let is_open =
-            |id: &String| !matches!(exercises.progress().state(id), State::Done | State::Skipped);
+        let is_open = |id: &String| {
+            !matches!(exercises.progress().state(id), ExerciseState::Done | ExerciseState::Skipped)
+        };
         let last = all().find(|head| head.id == self.lessons.last);
         let open = || all().find(|head| head.exercises.iter().any(is_open));
         last.or_else(open).or(all().next()).map(|head| head.id.clone()).unwrap_or_default()
@@ -192,7 +197,7 @@ fn tally(ui: &UiState, (done, all): (usize, usize)) -> Text {
 pub(super) fn outlines() -> &'static [Outline] {
     fn outline(id: &str) -> Option<Outline> {
         let head = chapter(id)?.value?.head;
-        let translated = chapter_in(id, Lang::En).and_then(|loaded| loaded.value);
+        let translated = localized_chapter(id, Lang::En).and_then(|loaded| loaded.value);
         let english = translated.as_ref().map_or(&head, |it| &it.head).name(Lang::En).to_owned();
         let questions = quiz::of_chapter(id).and_then(|loaded| loaded.value).unwrap_or_default();
         let questions = questions.into_iter().map(|question| question.id).collect();
@@ -200,7 +205,7 @@ pub(super) fn outlines() -> &'static [Outline] {
         Some(Outline {
             head,
             english,
-            predictions: lesson_steps::predictions(id),
+            predictions: lesson_steps::prediction_names(id),
             questions,
             incidents,
         })
@@ -232,7 +237,7 @@ fn numbered(outline: &Outline, lang: Lang) -> String {
 }
 
 fn scenario_rows(lang: Lang) -> Vec<Row> {
-    let texts = Texts::of(lang);
+    let texts = ScenarioTranslations::of(lang);
     let rows = embedded_assets::scenarios().into_iter().map(|(name, title)| Row {
         target: Some(Target::Named(format!("scenario/{name}"))),
         cells: vec![Text::plain(name), Text::plain(texts.said(&title).unwrap_or(&title))],

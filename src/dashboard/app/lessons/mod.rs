@@ -59,7 +59,7 @@ impl Lessons {
     }
 
     pub(super) fn open_chapter_id(&self) -> Option<&str> {
-        self.guide.as_ref().map(|guide| guide.lesson.head.id.as_str())
+        self.guide.as_ref().map(|guide| guide.lesson.front_matter.id.as_str())
     }
 
     pub(super) fn lessons(&self) -> &LessonProgress {

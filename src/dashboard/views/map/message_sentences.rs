@@ -211,7 +211,7 @@ mod tests {
     use std::sync::Arc;
 
     use super::*;
-    use crate::course::embedded_assets::Shelf;
+    use crate::course::embedded_assets::EmbeddedSources;
     use crate::lab::{Options, Run};
     use crate::scenario::{Overrides, load};
 
@@ -221,7 +221,8 @@ mod tests {
         for name in ["first-pod", "leader-election", "node-shutdown", "scale-up", "runtime-stopped"]
         {
             let file = format!("scenarios/{name}.ron");
-            let plan = load(&[&file], &Overrides::default(), &Shelf).value.expect("a plan");
+            let plan =
+                load(&[&file], &Overrides::default(), &EmbeddedSources).value.expect("a plan");
             let mut run = Run::new(Arc::new(plan), Options::default()).expect("a run");
             let mut last = None;
             while run.step() {
