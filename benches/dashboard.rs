@@ -11,8 +11,8 @@ use std::time::Instant;
 
 use prova::course::LearnerProgress;
 use prova::course::embedded_assets::EmbeddedSources;
-use prova::dashboard::app::{App, DisplayOptions, Opened};
-use prova::dashboard::key_press::{Press, line_of_keys};
+use prova::dashboard::app::{App, DisplayOptions, LoadedScenario};
+use prova::dashboard::key_press::{KeyPress, parse_key_sequence};
 use prova::dashboard::screen_export::cells;
 use prova::dashboard::views::VIEWS;
 use prova::kernel::Span;
@@ -44,7 +44,7 @@ fn draw(app: &mut App) {
     std::hint::black_box(cells(&screen, app.look().theme));
 }
 
-fn key(app: &mut App, press: Press) -> f64 {
+fn key(app: &mut App, press: KeyPress) -> f64 {
     let start = Instant::now();
     app.press(press);
     draw(app);
@@ -55,7 +55,7 @@ fn key(app: &mut App, press: Press) -> f64 {
 fn playing_key(app: &mut App) -> f64 {
     let start = Instant::now();
     app.tick(Span::millis(33));
-    key(app, Press::letter('j'));
+    key(app, KeyPress::letter('j'));
     millis(start)
 }
 
@@ -89,8 +89,8 @@ fn main() {
     let loaded = load(&[file], &Overrides::default(), &EmbeddedSources);
     let plan = Arc::new(loaded.value.expect("a scenario of ours"));
     let name = file.to_owned();
-    app.open(Opened { name, text: None, plan, lesson: None }).expect("a checked plan");
-    for press in line_of_keys(&format!("g {at} enter")) {
+    app.open(LoadedScenario { name, text: None, plan, lesson: None }).expect("a checked plan");
+    for press in parse_key_sequence(&format!("g {at} enter")) {
         app.press(press);
     }
     let mut bites = Vec::new();
@@ -103,15 +103,15 @@ fn main() {
     for view in VIEWS {
         // A view without a key of its own is opened by its name.
         let opened = match view.key {
-            Some(letter) => key(&mut app, Press::letter(letter)),
+            Some(letter) => key(&mut app, KeyPress::letter(letter)),
             None => {
-                let presses = line_of_keys(&format!(":{} enter", view.id));
+                let presses = parse_key_sequence(&format!(":{} enter", view.id));
                 presses.into_iter().map(|press| key(&mut app, press)).fold(0.0, f64::max)
             }
         };
-        let keys = line_of_keys("down down : g i t");
+        let keys = parse_key_sequence("down down : g i t");
         let typed = keys.into_iter().map(|press| key(&mut app, press)).fold(0.0, f64::max);
-        for press in line_of_keys("esc") {
+        for press in parse_key_sequence("esc") {
             app.press(press);
         }
         println!(
@@ -122,19 +122,20 @@ fn main() {
         );
     }
     for (what, keys) in DEEPER {
-        let times = line_of_keys(keys).into_iter().map(|press| key(&mut app, press)).collect();
+        let times =
+            parse_key_sequence(keys).into_iter().map(|press| key(&mut app, press)).collect();
         tell(what, times);
     }
     // On the map, where every frame looks at all nodes.
-    let step = key(&mut app, Press::letter('.'));
+    let step = key(&mut app, KeyPress::letter('.'));
     println!("one step on                {step:>8.2} ms");
     for (faster, pace) in [("", 5), ("+", 10), ("+", 30), ("+", 60)] {
-        for press in line_of_keys(faster) {
+        for press in parse_key_sequence(faster) {
             app.press(press);
         }
-        app.press(Press::letter(' '));
+        app.press(KeyPress::letter(' '));
         let waits = (0..200).map(|_| playing_key(&mut app)).collect();
-        app.press(Press::letter(' '));
+        app.press(KeyPress::letter(' '));
         tell(&format!("a key, playing {pace}×"), waits);
     }
 }

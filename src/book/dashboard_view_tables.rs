@@ -5,9 +5,9 @@ use std::sync::Arc;
 
 use serde::Deserialize;
 
-use crate::dashboard::app::{App, DisplayOptions, Opened};
+use crate::dashboard::app::{App, DisplayOptions, LoadedScenario};
 use crate::dashboard::default_key_bindings::Command;
-use crate::dashboard::key_press::{Key, Press};
+use crate::dashboard::key_press::{Key, KeyPress};
 use crate::dashboard::page_model::{Block, Table};
 use crate::dashboard::screen_export::svg;
 use crate::dashboard::screen_model::Screen;
@@ -102,11 +102,16 @@ fn render_table(table: &Table, turkish: &Table, view: &ViewTableSpec) -> Option<
 fn render_screen(plan: Plan, at: &str, view: &ViewTableSpec, lang: Lang) -> Option<Screen> {
     let options = DisplayOptions { lang, size: (80, 28), ..DisplayOptions::default() };
     let mut app = App::new(options, crate::course::LearnerProgress::default());
-    app.open(Opened { name: String::new(), text: None, plan: Arc::new(plan), lesson: None })
-        .ok()?;
-    app.press(Press::letter('g'));
+    app.open(LoadedScenario {
+        name: String::new(),
+        text: None,
+        plan: Arc::new(plan),
+        lesson: None,
+    })
+    .ok()?;
+    app.press(KeyPress::letter('g'));
     app.paste(at);
-    app.press(Press::of(Key::Enter));
+    app.press(KeyPress::of(Key::Enter));
     while app.is_chasing() {
         app.tick(Span::ZERO);
     }

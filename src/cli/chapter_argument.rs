@@ -8,14 +8,14 @@ use crate::texts::{Key, fold};
 use super::exit_codes::CliExit;
 use super::output::console::CliScreen;
 
-pub(super) use crate::dashboard::hosting::{chapter_ids, meant};
+pub(super) use crate::dashboard::hosting::{chapter_ids, find_chapter};
 
 /// Returns the id of the chapter that `input` refers to.
 ///
 /// Errors: the exit code, after reporting that no chapter matches.
 pub(super) fn resolve_chapter(input: &str, screen: &mut CliScreen) -> Result<String, CliExit> {
     let ids = chapter_ids();
-    meant(input, &ids)
+    find_chapter(input, &ids)
         .map(str::to_owned)
         .ok_or_else(|| report_unknown_id(Path::NoChapter, input, &ids, screen))
 }

@@ -1,67 +1,68 @@
 //! The colour palette of the picture: few colours, each with one meaning.
 //!
-//! Blue works, orange waits or is closed, red is lost for good; whatever is well stays grey. Every
-//! colour is told by a sign, a gap or a weight, too.
+//! Blue means working, orange means waiting or blocked, and red means permanently lost. Anything unremarkable
+//! is grey. Each colour is also conveyed by an icon, a gap or a font weight.
 
 use ratatui::buffer::Buffer;
 use ratatui::style::Color;
 
 use super::theme::rgb;
 
-/// What a cell of the picture means.
+#[doc(hidden)]
+pub use crate::aliases::color_palette::*;
+
+/// The semantic colour of a cell.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Tint {
-    /// Is there and says nothing.
+    /// Inactive elements, such as idle wires.
     Rest,
     /// Labels.
     Quiet,
-    /// Text.
+    /// Normal text.
     Text,
-    /// The one sentence; what moves now.
+    /// The headline and moving elements.
     Loud,
-    /// Flows, is fresh.
+    /// Flowing traffic and recent activity.
     Live,
-    /// Silent, late, closed.
+    /// Unresponsive, late or blocked.
     Wait,
-    /// Gone for good.
+    /// Permanently lost.
     Lost,
-    /// Behind what is believed.
+    /// The background of the reported status.
     Band,
-    /// Behind a machine.
+    /// The background of a machine.
     Node,
-    /// Behind a pod.
+    /// The background of a pod.
     Pod,
-    /// Behind a pod of the new version.
+    /// The background of a pod of the new version.
     New,
-    /// Behind what is closed or full.
+    /// The background of a blocked or overloaded element.
     Held,
-    /// Letters on what is closed.
+    /// Text on a blocked element.
     OnHeld,
-    /// Many that work.
+    /// Healthy machines in a large cluster.
     Lit,
-    /// Many that are given up.
+    /// Unreachable machines in a large cluster.
     Gone,
 }
 
-/// How many kinds of cells there are.
-const KINDS: usize = 15;
+const TINT_COUNT: usize = 15;
 
 /// The colours of one theme: a column of `COLOURS`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Inks {
-    /// Red, green and blue.
-    rgb: [u32; KINDS],
-    /// The nearest that a terminal with fewer colours has, by eye and not by number.
-    palette: [u8; KINDS],
-    /// Grounds are too few to tell a machine from its surroundings: it gets a frame.
+pub struct Palette {
+    rgb: [u32; TINT_COUNT],
+    /// The closest indexed colours, matched visually rather than numerically.
+    indexed: [u8; TINT_COUNT],
+    /// Whether machines need borders because there are too few background colours.
     pub frames: bool,
 }
 
-/// A row for each [`Tint`]: on dark, light and black ground, and for sixteen colours. Beside each
-/// colour stands the nearest that a terminal with fewer has, by eye and not by number; it is found by
-/// the colour, so two that differ there differ here.
+/// One row per [`Tint`], with columns for dark, light and black backgrounds and for 16 colours. Each entry is
+/// an RGB value and its indexed fallback. Fallbacks are looked up by RGB value, so different fallbacks need
+/// different values.
 #[rustfmt::skip]
-const COLOURS: [[(u32, u8); 4]; KINDS] = [
+const COLOURS: [[(u32, u8); 4]; TINT_COUNT] = [
     [(0x3f_4c59, 239), (0xb0_bac4, 250), (0x4e_5a66, 241), (0x55_5555, 8)], // Rest
     [(0x85_93a1, 246), (0x5d_6b78, 241), (0xa9_b4bf, 249), (0xaa_aaaa, 7)], // Quiet
     [(0xc9_d3dd, 252), (0x27_323c, 236), (0xe4_eaf0, 255), (0xcc_cccc, 7)], // Text
@@ -79,59 +80,58 @@ const COLOURS: [[(u32, u8); 4]; KINDS] = [
     [(0x5c_4420, 58), (0xe9_d8bd, 180), (0x5c_4421, 58), (0xaa_5500, 3)], // Gone
 ];
 
-/// For dark ground.
-pub(super) const DARK: Inks = Inks::of(0);
-/// For light ground.
-pub(super) const LIGHT: Inks = Inks::of(1);
-/// For black ground.
-pub(super) const BLACK: Inks = Inks::of(2);
+/// For a dark background.
+pub(super) const DARK: Palette = Palette::from_column(0);
+/// For a light background.
+pub(super) const LIGHT: Palette = Palette::from_column(1);
+/// For a black background.
+pub(super) const BLACK: Palette = Palette::from_column(2);
 /// For terminals with sixteen colours.
-pub(super) const SIXTEEN: Inks = Inks { frames: true, ..Inks::of(3) };
+pub(super) const SIXTEEN: Palette = Palette { frames: true, ..Palette::from_column(3) };
 
-impl Inks {
-    /// A column of the table.
-    const fn of(column: usize) -> Inks {
-        let mut inks = Inks { rgb: [0; KINDS], palette: [0; KINDS], frames: false };
+impl Palette {
+    const fn from_column(column: usize) -> Palette {
+        let mut palette = Palette { rgb: [0; TINT_COUNT], indexed: [0; TINT_COUNT], frames: false };
         let mut tint = 0;
-        while tint < KINDS {
-            (inks.rgb[tint], inks.palette[tint]) = COLOURS[tint][column];
+        while tint < TINT_COUNT {
+            (palette.rgb[tint], palette.indexed[tint]) = COLOURS[tint][column];
             tint += 1;
         }
-        inks
+        palette
     }
 
-    /// A colour.
+    /// Returns the RGB colour for `tint`.
     #[must_use]
     pub fn colour(&self, tint: Tint) -> Color {
         let [_, red, green, blue] = self.rgb[tint as usize].to_be_bytes();
         Color::Rgb(red, green, blue)
     }
 
-    /// The same cells for a terminal that does not know every colour.
+    /// Converts `buffer` to indexed colours, for a terminal without true colour.
     pub fn lower(&self, buffer: &mut Buffer) {
         for cell in &mut buffer.content {
-            (cell.fg, cell.bg) = (self.lowered(cell.fg), self.lowered(cell.bg));
+            (cell.fg, cell.bg) = (self.to_indexed(cell.fg), self.to_indexed(cell.bg));
         }
     }
 
-    fn lowered(&self, colour: Color) -> Color {
+    fn to_indexed(&self, colour: Color) -> Color {
         if let Color::Rgb(red, green, blue) = colour {
-            let wanted = u32::from_be_bytes([0, red, green, blue]);
-            let place = self.rgb.iter().position(|known| *known == wanted);
-            return place.map_or(colour, |place| Color::Indexed(self.palette[place]));
+            let packed = u32::from_be_bytes([0, red, green, blue]);
+            let index = self.rgb.iter().position(|entry| *entry == packed);
+            return index.map_or(colour, |index| Color::Indexed(self.indexed[index]));
         }
         if let Color::Indexed(index @ 16..) = colour
             && self.frames
         {
-            return Color::Indexed(basic(index));
+            return Color::Indexed(nearest_ansi_colour(index));
         }
         colour
     }
 }
 
-/// The nearest of the sixteen colours, as most terminals show them.
-fn basic(index: u8) -> u8 {
-    const LOOKS: [(u8, (u8, u8, u8)); 11] = [
+/// Assumes the 16 colours' typical RGB values.
+fn nearest_ansi_colour(index: u8) -> u8 {
+    const ANSI_COLOURS: [(u8, (u8, u8, u8)); 11] = [
         (0, (0, 0, 0)),
         (4, (0, 0, 170)),
         (6, (0, 170, 170)),
@@ -145,9 +145,9 @@ fn basic(index: u8) -> u8 {
         (15, (255, 255, 255)),
     ];
     let (red, green, blue) = rgb(index);
-    let far = |(_, look): &(u8, (u8, u8, u8))| {
-        let part = |one: u8, other: u8| u32::from(one.abs_diff(other)).pow(2);
-        part(look.0, red) + part(look.1, green) + part(look.2, blue)
+    let distance = |(_, colour): &(u8, (u8, u8, u8))| {
+        let part = |left: u8, right: u8| u32::from(left.abs_diff(right)).pow(2);
+        part(colour.0, red) + part(colour.1, green) + part(colour.2, blue)
     };
-    LOOKS.iter().min_by_key(|look| far(look)).map_or(7, |(index, _)| *index)
+    ANSI_COLOURS.iter().min_by_key(|colour| distance(colour)).map_or(7, |(index, _)| *index)
 }

@@ -1,85 +1,88 @@
 //! The default key bindings: one table, which drives the key bar, the help, the palette and the
 //! test. A user may rebind commands ([`super::effective_keymap`]); the table itself does not change.
 //!
-//! On a Turkish keyboard `[ ] { } \ | ~ # @` need AltGr: nothing stands on them alone. A key means
-//! the same in every view.
+//! On a Turkish keyboard `[ ] { } \ | ~ # @` need AltGr, so no command is bound only to those. A key has the
+//! same meaning in every view.
 
 use crate::texts::Pair;
 use crate::texts::dashboard::command_labels as words;
 use crate::texts::fold;
 
-use super::key_press::{Key, Press};
+use super::key_press::{Key, KeyPress};
 
-/// Something that a key or the palette does.
+#[doc(hidden)]
+pub use crate::aliases::default_key_bindings::*;
+
+/// A command that is run by a key or from the palette.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Command {
-    /// Plays, or stops.
+    /// Toggles playback.
     Play,
-    /// One step on.
+    /// Moves forward one step.
     Forward,
-    /// One step back.
+    /// Moves back one step.
     Back,
-    /// To the next interesting fact.
+    /// Jumps to the next notable fact.
     NextFact,
-    /// To the interesting fact before.
+    /// Jumps to the previous notable fact.
     PreviousFact,
-    /// Ten seconds on.
+    /// Skips forward ten seconds.
     Later,
-    /// Ten seconds back.
+    /// Skips back ten seconds.
     Earlier,
-    /// To the beginning.
+    /// Jumps to the start of the run.
     Begin,
-    /// To the end.
+    /// Jumps to the end of the run.
     End,
-    /// Faster.
+    /// Increases the playback speed.
     Faster,
-    /// Slower.
+    /// Decreases the playback speed.
     Slower,
-    /// Asks where to go.
+    /// Prompts for a position to jump to.
     Goto,
-    /// One line up.
+    /// Moves the selection up.
     Up,
-    /// One line down.
+    /// Moves the selection down.
     Down,
-    /// Opens what is chosen.
+    /// Opens the selected item.
     In,
-    /// Closes what is open.
+    /// Closes the current page or panel.
     Out,
-    /// Shows a view, by its place in the list of views.
+    /// Shows the view with this index.
     View(usize),
-    /// The view before.
+    /// Shows the previous view.
     LastView,
-    /// The picture as a list, or the picture again.
+    /// Switches between the diagram and its list form.
     List,
-    /// The next panel.
+    /// Focuses the next panel.
     Panel,
-    /// Asks for any command.
+    /// Opens the command palette.
     Palette,
-    /// Asks for a filter.
+    /// Prompts for a filter.
     Filter,
-    /// To the next fact that the filter lets through.
+    /// Jumps to the next fact that matches the filter.
     NextMatch,
-    /// To the one before.
+    /// Jumps to the previous fact that matches the filter.
     PreviousMatch,
     /// Sets a bookmark.
     Mark,
     /// Lists the bookmarks.
     Marks,
-    /// Asks for the causes of what is chosen.
+    /// Shows the causes of the selected item.
     Why,
-    /// Compares.
+    /// Compares with another time or branch.
     Compare,
-    /// Forks the future.
+    /// Creates a branch of the run.
     Fork,
     /// Lists the branches.
     Branches,
-    /// Opens what is chosen.
+    /// Opens the details of the selected item.
     Details,
-    /// Opens it at its raw form.
+    /// Shows the selected object as YAML.
     Raw,
-    /// Lists what can be done to what is chosen.
+    /// Lists the actions for the selected item.
     Menu,
-    /// Says what to do here.
+    /// Shows a hint for the current screen or exercise.
     Hint,
     /// Shows all keys.
     Help,
@@ -87,29 +90,29 @@ pub enum Command {
     Exercises,
     /// Opens the learner's file in an editor.
     Edit,
-    /// Begins the exercise again.
+    /// Resets the exercise.
     Again,
     /// Shows the solution of an exercise that is done.
     Solution,
-    /// Leaves the exercise out.
+    /// Skips the exercise.
     Skip,
     /// Opens the list of lessons and scenarios.
     Lessons,
-    /// One question over many seeds.
+    /// Evaluates a predicate across many seeds.
     Seeds,
     /// Writes the session as a scenario.
     Save,
-    /// The next theme.
+    /// Switches to the next theme.
     Theme,
-    /// Signs of ASCII, or not.
+    /// Toggles ASCII-only output.
     Ascii,
-    /// Whether the picture moves.
+    /// Toggles animation.
     Motion,
-    /// One panel and large words, for many who look from afar.
+    /// Toggles projector mode, with one panel and large text.
     Projector,
-    /// The other language.
+    /// Switches the language.
     Language,
-    /// Leaves.
+    /// Exits the dashboard.
     Quit,
     /// Opens the kubectl prompt.
     Kubectl,
@@ -121,75 +124,75 @@ pub enum Command {
     Layer,
 }
 
-/// A command with its keys and words.
+/// A command with its default keys and labels.
 #[derive(Clone, Copy, Debug)]
-pub struct Binding {
-    /// What it does.
+pub struct KeyBinding {
+    /// The command to run.
     pub command: Command,
-    /// Its keys, until a reader gives it others; none makes it a word of the palette only.
-    pub keys: &'static [Press],
-    /// Its name in the palette.
+    /// The default keys. If empty, the command is available only from the palette.
+    pub keys: &'static [KeyPress],
+    /// The command's name in the palette.
     pub name: Pair,
-    /// What it does, in a sentence.
+    /// A one-sentence description.
     pub help: Pair,
-    /// Its word on the key bar, if it stands there.
+    /// The label on the key bar, if the command appears there.
     pub bar: Option<Pair>,
 }
 
 const fn bind(
     command: Command,
-    keys: &'static [Press],
+    keys: &'static [KeyPress],
     (name, help): (Pair, Pair),
     bar: Option<Pair>,
-) -> Binding {
-    Binding { command, keys, name, help, bar }
+) -> KeyBinding {
+    KeyBinding { command, keys, name, help, bar }
 }
 
-const fn key(key: Key) -> Press {
-    Press::of(key)
+const fn key(key: Key) -> KeyPress {
+    KeyPress::of(key)
 }
 
-const fn letter(letter: char) -> Press {
-    Press::letter(letter)
+const fn char_key(ch: char) -> KeyPress {
+    KeyPress::letter(ch)
 }
 
 /// Every command but the views, in the order of the help page and of the key bar.
 #[rustfmt::skip]
-pub const BINDINGS: &[Binding] = &[
-    bind(Command::Play, &[letter(' ')], words::PLAY, Some(words::PLAY_BAR)),
-    bind(Command::Forward, &[key(Key::Right), letter('.')], words::FORWARD, Some(words::STEP_BAR)),
-    bind(Command::Back, &[key(Key::Left), letter(',')], words::BACK, None),
-    bind(Command::NextFact, &[Press::shift(Key::Right), letter('>')], words::NEXT_FACT, Some(words::FACT_BAR)),
-    bind(Command::PreviousFact, &[Press::shift(Key::Left), letter('<')], words::PREVIOUS_FACT, None),
-    bind(Command::Goto, &[letter('g')], words::GOTO, Some(words::GOTO_BAR)),
-    bind(Command::Why, &[letter('w')], words::WHY, Some(words::WHY_BAR)),
-    bind(Command::Fork, &[letter('c')], words::FORK, Some(words::FORK_BAR)),
-    bind(Command::Compare, &[letter('f')], words::COMPARE, Some(words::COMPARE_BAR)),
-    bind(Command::Menu, &[letter('m')], words::MENU, Some(words::MENU_BAR)),
+pub const BINDINGS: &[KeyBinding] = &[
+    bind(Command::Play, &[char_key(' ')], words::PLAY, Some(words::PLAY_BAR)),
+    bind(Command::Forward, &[key(Key::Right), char_key('.')], words::FORWARD, Some(words::STEP_BAR)),
+    bind(Command::Back, &[key(Key::Left), char_key(',')], words::BACK, None),
+    bind(Command::NextFact, &[KeyPress::shift(Key::Right), char_key('>')], words::NEXT_FACT, Some(words::FACT_BAR)),
+    bind(Command::PreviousFact, &[KeyPress::shift(Key::Left), char_key('<')], words::PREVIOUS_FACT, None),
+    bind(Command::Goto, &[char_key('g')], words::GOTO, Some(words::GOTO_BAR)),
+    bind(Command::Why, &[char_key('w')], words::WHY, Some(words::WHY_BAR)),
+    bind(Command::Fork, &[char_key('c')], words::FORK, Some(words::FORK_BAR)),
+    bind(Command::Compare, &[char_key('f')], words::COMPARE, Some(words::COMPARE_BAR)),
+    bind(Command::Menu, &[char_key('m')], words::MENU, Some(words::MENU_BAR)),
     bind(Command::Panel, &[key(Key::Tab)], words::PANEL, Some(words::PANEL_BAR)),
-    bind(Command::List, &[letter('t')], words::LIST, Some(words::LIST_BAR)),
-    bind(Command::Layer, &[letter('o')], words::LAYER, Some(words::LAYER_BAR)),
-    bind(Command::Up, &[key(Key::Up), letter('k')], words::UP, None),
-    bind(Command::Down, &[key(Key::Down), letter('j')], words::DOWN, None),
+    bind(Command::List, &[char_key('t')], words::LIST, Some(words::LIST_BAR)),
+    bind(Command::Layer, &[char_key('o')], words::LAYER, Some(words::LAYER_BAR)),
+    bind(Command::Up, &[key(Key::Up), char_key('k')], words::UP, None),
+    bind(Command::Down, &[key(Key::Down), char_key('j')], words::DOWN, None),
     bind(Command::In, &[key(Key::Enter)], words::IN, Some(words::IN_BAR)),
     bind(Command::Out, &[key(Key::Esc)], words::OUT, Some(words::OUT_BAR)),
-    bind(Command::Filter, &[letter('/')], words::FILTER, Some(words::FILTER_BAR)),
-    bind(Command::Marks, &[letter('B')], words::MARKS, Some(words::MARKS_BAR)),
-    bind(Command::Mark, &[letter('b')], words::MARK, None),
+    bind(Command::Filter, &[char_key('/')], words::FILTER, Some(words::FILTER_BAR)),
+    bind(Command::Marks, &[char_key('B')], words::MARKS, Some(words::MARKS_BAR)),
+    bind(Command::Mark, &[char_key('b')], words::MARK, None),
     bind(Command::Later, &[key(Key::PageDown)], words::LATER, None),
     bind(Command::Earlier, &[key(Key::PageUp)], words::EARLIER, None),
     bind(Command::Begin, &[key(Key::Home)], words::BEGIN, None),
     bind(Command::End, &[key(Key::End)], words::END, None),
-    bind(Command::Faster, &[letter('+')], words::FASTER, None),
-    bind(Command::Slower, &[letter('-')], words::SLOWER, None),
-    bind(Command::NextMatch, &[letter('n')], words::NEXT_MATCH, None),
-    bind(Command::PreviousMatch, &[letter('N')], words::PREVIOUS_MATCH, None),
-    bind(Command::Details, &[letter('d')], words::DETAILS, None),
-    bind(Command::Raw, &[letter('y')], words::RAW, None),
-    bind(Command::LastView, &[letter('0')], words::LAST_VIEW, None),
-    bind(Command::Palette, &[letter(':'), Press::ctrl('p')], words::PALETTE, Some(words::PALETTE_BAR)),
-    bind(Command::Kubectl, &[letter('K')], words::KUBECTL, Some(words::KUBECTL_BAR)),
-    bind(Command::Branches, &[letter('v')], words::BRANCHES, None),
+    bind(Command::Faster, &[char_key('+')], words::FASTER, None),
+    bind(Command::Slower, &[char_key('-')], words::SLOWER, None),
+    bind(Command::NextMatch, &[char_key('n')], words::NEXT_MATCH, None),
+    bind(Command::PreviousMatch, &[char_key('N')], words::PREVIOUS_MATCH, None),
+    bind(Command::Details, &[char_key('d')], words::DETAILS, None),
+    bind(Command::Raw, &[char_key('y')], words::RAW, None),
+    bind(Command::LastView, &[char_key('0')], words::LAST_VIEW, None),
+    bind(Command::Palette, &[char_key(':'), KeyPress::ctrl('p')], words::PALETTE, Some(words::PALETTE_BAR)),
+    bind(Command::Kubectl, &[char_key('K')], words::KUBECTL, Some(words::KUBECTL_BAR)),
+    bind(Command::Branches, &[char_key('v')], words::BRANCHES, None),
     bind(Command::Seeds, &[], words::SEEDS, None),
     bind(Command::Save, &[], words::SAVE, None),
     bind(Command::Lessons, &[], words::LESSONS, None),
@@ -197,52 +200,52 @@ pub const BINDINGS: &[Binding] = &[
     bind(Command::Ascii, &[], words::ASCII, None),
     bind(Command::Motion, &[], words::MOTION, None),
     bind(Command::Projector, &[], words::PROJECTOR, None),
-    bind(Command::Language, &[letter('L')], words::LANGUAGE, None),
+    bind(Command::Language, &[char_key('L')], words::LANGUAGE, None),
     bind(Command::Serve, &[], words::SERVE, None),
     bind(Command::StopServing, &[], words::STOP_SERVING, None),
-    bind(Command::Hint, &[letter('h')], words::HINT, Some(words::HINT_BAR)),
-    bind(Command::Exercises, &[letter('l')], words::EXERCISES, Some(words::EXERCISES_BAR)),
-    bind(Command::Edit, &[letter('e')], words::EDIT, None),
-    bind(Command::Again, &[letter('r')], words::AGAIN, None),
-    bind(Command::Solution, &[letter('s')], words::SOLUTION, None),
-    bind(Command::Skip, &[letter('x')], words::SKIP, None),
-    bind(Command::Help, &[letter('?')], words::HELP, None),
-    bind(Command::Quit, &[letter('q')], words::QUIT, Some(words::QUIT_BAR)),
+    bind(Command::Hint, &[char_key('h')], words::HINT, Some(words::HINT_BAR)),
+    bind(Command::Exercises, &[char_key('l')], words::EXERCISES, Some(words::EXERCISES_BAR)),
+    bind(Command::Edit, &[char_key('e')], words::EDIT, None),
+    bind(Command::Again, &[char_key('r')], words::AGAIN, None),
+    bind(Command::Solution, &[char_key('s')], words::SOLUTION, None),
+    bind(Command::Skip, &[char_key('x')], words::SKIP, None),
+    bind(Command::Help, &[char_key('?')], words::HELP, None),
+    bind(Command::Quit, &[char_key('q')], words::QUIT, Some(words::QUIT_BAR)),
 ];
 
-/// Commands that got their keys after release 0.1.0. A user's file may have given such a key to
-/// another command, which keeps it.
-pub(super) const YIELDING: &[Command] =
+/// Commands that got default keys after release 0.1.0. If a user's file binds such a key to another command,
+/// the user's binding wins.
+pub(super) const OVERRIDABLE_DEFAULTS: &[Command] =
     &[Command::Kubectl, Command::Language, Command::Skip, Command::Layer];
 
-/// The row of a command; a view has none.
+/// Returns the binding of a command, or `None` for a view.
 #[must_use]
-pub fn binding_of(command: Command) -> Option<&'static Binding> {
+pub fn binding_of(command: Command) -> Option<&'static KeyBinding> {
     BINDINGS.iter().find(|binding| binding.command == command)
 }
 
-/// Names that commands had before: the files of readers' own keys still say them.
-const FORMER: &[(Pair, Command)] = &[
+/// Former command names that users' key files may still contain.
+const LEGACY_NAMES: &[(Pair, Command)] = &[
     (Pair { tr: "ham nesne", en: "raw object" }, Command::Raw),
     (Pair { tr: "pano değiştir", en: "next panel" }, Command::Panel),
 ];
 
-/// The row of this name, in either language: the palette's, or else the word on the bar.
+/// Finds a binding by its palette name or key bar label, in either language.
 #[must_use]
-pub fn row_named(word: &str) -> Option<&'static Binding> {
-    let wanted = fold(word.trim());
-    let is = |name: &Pair| fold(name.tr) == wanted || fold(name.en) == wanted;
-    let by_name = BINDINGS.iter().find(|row| is(&row.name));
-    let on_bar = || BINDINGS.iter().find(|row| row.bar.as_ref().is_some_and(is));
-    let before = || {
-        let (_, command) = FORMER.iter().find(|(name, _)| is(name))?;
+pub fn find_binding_by_name(word: &str) -> Option<&'static KeyBinding> {
+    let query = fold(word.trim());
+    let matches = |name: &Pair| fold(name.tr) == query || fold(name.en) == query;
+    let by_name = BINDINGS.iter().find(|row| matches(&row.name));
+    let on_bar = || BINDINGS.iter().find(|row| row.bar.as_ref().is_some_and(matches));
+    let legacy = || {
+        let (_, command) = LEGACY_NAMES.iter().find(|(name, _)| matches(name))?;
         BINDINGS.iter().find(|row| row.command == *command)
     };
-    by_name.or_else(on_bar).or_else(before)
+    by_name.or_else(on_bar).or_else(legacy)
 }
 
-/// The names of all rows in both languages, for who mistyped one.
-pub fn row_names() -> impl Iterator<Item = &'static str> {
+/// All command names in both languages, for spelling suggestions.
+pub fn binding_names() -> impl Iterator<Item = &'static str> {
     BINDINGS.iter().flat_map(|row| [row.name.tr, row.name.en])
 }
 
@@ -253,13 +256,13 @@ mod tests {
     use crate::dashboard::views::VIEWS;
     use std::collections::BTreeSet;
 
-    /// Signs that a Turkish Q or F keyboard gives with AltGr only.
+    /// Characters that need AltGr on a Turkish Q or F keyboard.
     const ALT_GR: &str = "[]{}\\|~#@€`";
 
     #[test]
     fn no_two_commands_share_a_key_and_none_needs_alt_gr() {
         let keys: Vec<char> = VIEWS.iter().filter_map(|view| view.key).collect();
-        let mut taken: BTreeSet<Press> = keys.iter().map(|key| letter(*key)).collect();
+        let mut taken: BTreeSet<KeyPress> = keys.iter().map(|key| char_key(*key)).collect();
         assert_eq!(taken.len(), keys.len());
         for binding in BINDINGS {
             for press in binding.keys {
@@ -267,17 +270,17 @@ mod tests {
                 assert!(taken.insert(*press), "{press:?} has two meanings");
                 assert_eq!(Keymap::default().command_of(*press), Some(binding.command));
             }
-            let without = |press: &&Press| {
-                let Key::Letter(sign) = press.key else { return true };
-                !ALT_GR.contains(sign)
+            let avoids_alt_gr = |press: &&KeyPress| {
+                let Key::Letter(ch) = press.key else { return true };
+                !ALT_GR.contains(ch)
             };
-            let reachable = binding.keys.iter().any(|press| without(&press));
+            let reachable = binding.keys.iter().any(|press| avoids_alt_gr(&press));
             assert!(binding.keys.is_empty() || reachable, "{:?} needs AltGr", binding.command);
         }
     }
 
     #[test]
-    fn every_command_has_one_row_with_words_in_both_languages() {
+    fn every_command_has_one_binding_with_labels_in_both_languages() {
         let commands: BTreeSet<Command> = BINDINGS.iter().map(|row| row.command).collect();
         assert_eq!(commands.len(), BINDINGS.len());
         let mut names = BTreeSet::new();
@@ -293,11 +296,11 @@ mod tests {
     }
 
     #[test]
-    fn every_name_finds_its_own_row() {
+    fn every_name_resolves_to_its_binding() {
         for row in BINDINGS {
             for name in [Some(row.name), row.bar].into_iter().flatten() {
                 for word in [name.tr.to_uppercase(), name.en.to_owned()] {
-                    let found = row_named(&word).map(|row| row.command);
+                    let found = find_binding_by_name(&word).map(|row| row.command);
                     assert_eq!(found, Some(row.command), "{word}");
                 }
             }

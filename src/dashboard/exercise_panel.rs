@@ -1,7 +1,7 @@
 //! The task panel of an exercise: instructions, the result of the last save, and the hints so far.
 //!
-//! A line of the verdict stands for a moment: Enter goes there. What stands behind a line is known
-//! to [`app`](super::app) by the names that [`Place`] reads.
+//! Each line of the verdict links to a time in the run. [`app`](super::app) identifies a line by its target
+//! name, which [`TaskItem`] parses.
 
 mod error_excerpt;
 
@@ -17,111 +17,114 @@ use crate::texts::dashboard::exercise_panel::Task as Say;
 use crate::texts::decimal;
 use crate::texts::incidents::Incidents;
 
-use super::effective_keymap::Words;
+use super::effective_keymap::MessageFormatter;
 use super::lesson_panel::paragraphs;
-use super::page_model::{Block, Link, Page, Role, Target, Text};
+use super::page_model::{Block, ChainLink, Page, Role, Target, Text};
 
-/// What is known of the learner's file.
+#[doc(hidden)]
+pub use crate::aliases::exercise_panel::*;
+
+/// The grading status of the learner's file.
 #[derive(Clone, Debug, Default)]
-pub enum Standing {
-    /// It is being judged.
+pub enum GradingStatus {
+    /// Grading is in progress.
     #[default]
     Judging,
-    /// It cannot be read, or the exercise is broken: the reason in words.
+    /// The file cannot be read or the exercise is invalid. Holds the error message.
     Wrong(String),
-    /// It was judged.
+    /// Grading has finished.
     Judged(Box<ExerciseAttempt>),
 }
 
-/// What the further seeds said so far.
+/// The results of the additional seeds so far.
 #[derive(Clone, Debug, Default)]
-pub struct Seeds {
-    /// Which passed, in the order of play.
+pub struct SeedResults {
+    /// The seeds that passed.
     pub passed: Vec<u64>,
-    /// How many were played.
+    /// The number of seeds run.
     pub played: u64,
-    /// The first that failed after seed 1 had passed, with its lines.
+    /// The first seed that failed after seed 1 passed, with its check results.
     pub broken: Option<(u64, Vec<CheckResult>)>,
 }
 
-impl Seeds {
-    /// How many there are.
+impl SeedResults {
+    /// The total number of additional seeds.
     #[must_use]
     pub fn all() -> u64 {
         MORE_SEEDS.end() - MORE_SEEDS.start() + 1
     }
 
-    /// Every one was played.
+    /// Whether all seeds have been run.
     #[must_use]
     pub fn is_done(&self) -> bool {
-        self.played >= Seeds::all()
+        self.played >= SeedResults::all()
     }
 }
 
-/// What a line of the task panel stands for.
+/// A selectable item in the task panel.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Place {
-    /// This line of the verdict.
+pub enum TaskItem {
+    /// The check with this index in the verdict.
     Line(usize),
-    /// This line of the verdict on the broken seed.
+    /// The check with this index on the failing seed.
     Seed(usize),
-    /// The question of this name.
+    /// The question with this name.
     Question(String),
     /// Another exercise.
     Exercise(String),
 }
 
-impl Place {
-    /// As the page carries it.
+impl TaskItem {
+    /// Encodes the item as a page target.
     #[must_use]
     pub fn target(&self) -> Target {
         Target::Named(match self {
-            Place::Line(number) => format!("line/{number}"),
-            Place::Seed(number) => format!("seed/{number}"),
-            Place::Question(name) => format!("question/{name}"),
-            Place::Exercise(id) => format!("exercise/{id}"),
+            TaskItem::Line(number) => format!("line/{number}"),
+            TaskItem::Seed(number) => format!("seed/{number}"),
+            TaskItem::Question(name) => format!("question/{name}"),
+            TaskItem::Exercise(id) => format!("exercise/{id}"),
         })
     }
 
-    /// What a target of the task panel stands for; none for any other.
+    /// Parses a target. Returns `None` if it does not belong to the task panel.
     #[must_use]
-    pub fn of(target: &Target) -> Option<Place> {
+    pub fn of(target: &Target) -> Option<TaskItem> {
         let Target::Named(name) = target else { return None };
         let (kind, rest) = name.split_once('/')?;
         match kind {
-            "line" => rest.parse().ok().map(Place::Line),
-            "seed" => rest.parse().ok().map(Place::Seed),
-            "question" => Some(Place::Question(rest.to_owned())),
-            "exercise" => Some(Place::Exercise(rest.to_owned())),
+            "line" => rest.parse().ok().map(TaskItem::Line),
+            "seed" => rest.parse().ok().map(TaskItem::Seed),
+            "question" => Some(TaskItem::Question(rest.to_owned())),
+            "exercise" => Some(TaskItem::Exercise(rest.to_owned())),
             _ => None,
         }
     }
 }
 
-/// What the page is made of.
+/// The inputs for building the task panel's page.
 #[derive(Clone, Copy, Debug)]
-pub struct Task<'t> {
-    /// The exercise.
+pub struct TaskPanel<'t> {
+    /// The open exercise.
     pub exercise: &'t Exercise,
-    /// What the learner has done so far.
+    /// The learner's progress in the exercise.
     pub record: &'t ExerciseRecord,
-    /// The last save.
-    pub standing: &'t Standing,
-    /// The further seeds.
-    pub seeds: &'t Seeds,
+    /// The grading status of the last save.
+    pub standing: &'t GradingStatus,
+    /// The results of the additional seeds.
+    pub seeds: &'t SeedResults,
     /// The exercises of earlier chapters that were skipped.
     pub skipped: &'t [&'t str],
     /// The next exercise that is neither done nor skipped.
     pub next: Option<&'t str>,
-    /// The reader's words.
-    pub words: Words<'t>,
-    /// Signs of ASCII only.
+    /// The message formatter.
+    pub words: MessageFormatter<'t>,
+    /// Whether to use ASCII icons only.
     pub ascii: bool,
 }
 
-/// The word of a state.
+/// Returns the style and label of an exercise state.
 #[must_use]
-pub fn word(state: ExerciseState) -> (Role, Say) {
+pub fn state_label(state: ExerciseState) -> (Role, Say) {
     match state {
         ExerciseState::New => (Role::Waiting, Say::New),
         ExerciseState::Tried => (Role::Starting, Say::Tried),
@@ -130,8 +133,8 @@ pub fn word(state: ExerciseState) -> (Role, Say) {
     }
 }
 
-impl Task<'_> {
-    /// The page.
+impl TaskPanel<'_> {
+    /// Builds the panel's page.
     #[must_use]
     pub fn page(&self) -> Page {
         let lang = self.words.lang;
@@ -140,28 +143,28 @@ impl Task<'_> {
             ("id", exercise.id.split('-').take(2).collect::<Vec<_>>().join("-")),
             ("title", exercise.title.clone()),
         ];
-        let how = if cfg!(target_arch = "wasm32") { Say::FileInBrowser } else { Say::File };
+        let help = if cfg!(target_arch = "wasm32") { Say::FileInBrowser } else { Say::File };
         let file = match exercise.incident {
             Some(_) => Incidents::InPanel.text(lang).to_owned(),
-            None => self.words.fill(how, &[("file", exercise.learner_paths().join(", "))]),
+            None => self.words.fill(help, &[("file", exercise.learner_paths().join(", "))]),
         };
         let attempts = self.record.attempts.to_string();
-        let (role, state) = word(self.record.state);
+        let (role, state) = state_label(self.record.state);
         let minutes = exercise.minutes.to_string();
         let state =
             [("state", state.text(lang).to_owned()), ("attempts", attempts), ("minutes", minutes)];
         let skipped = self.skipped.join(", ");
-        let told = exercise.blocks();
-        // The title stands on the panel.
-        let mut text = paragraphs(&told, self.words);
+        let instructions = exercise.blocks();
+        // The panel already shows the title.
+        let mut text = paragraphs(&instructions, self.words);
         if text.first().is_some_and(|first| first.letters() == exercise.title) {
             text.remove(0);
         }
         text.push(Text::new(Role::Faint, file));
-        let given = exercise.handouts().into_iter().skip(exercise.learner_paths().len());
-        let given = given.map(|(name, _)| name).collect::<Vec<_>>().join(", ");
-        if !given.is_empty() {
-            text.push(Text::new(Role::Faint, Incidents::ToRead.fill(lang, &[("files", given)])));
+        let handouts = exercise.handouts().into_iter().skip(exercise.learner_paths().len());
+        let handouts = handouts.map(|(name, _)| name).collect::<Vec<_>>().join(", ");
+        if !handouts.is_empty() {
+            text.push(Text::new(Role::Faint, Incidents::ToRead.fill(lang, &[("files", handouts)])));
         }
         text.push(Text::state(role, Say::Progress.fill(lang, &state), self.ascii));
         if !skipped.is_empty() {
@@ -171,60 +174,63 @@ impl Task<'_> {
         let mut blocks = vec![Block::Prose(text)];
         blocks.push(Block::Heading(Text::new(Role::Title, Say::Result.text(lang))));
         match self.standing {
-            Standing::Judging => blocks.push(self.one(Role::Starting, Say::Judging.text(lang))),
-            Standing::Wrong(why) => {
-                let say = if is_diagnostic(why) { Say::Invalid } else { Say::Wrong };
-                blocks.push(self.one(Role::Bad, say.text(lang)));
-                blocks.push(Block::Prose(error_excerpt::lines(why)));
+            GradingStatus::Judging => {
+                blocks.push(self.status_block(Role::Starting, Say::Judging.text(lang)))
             }
-            Standing::Judged(attempt) => self.verdict(attempt, &mut blocks),
+            GradingStatus::Wrong(error) => {
+                let message = if is_diagnostic(error) { Say::Invalid } else { Say::Wrong };
+                blocks.push(self.status_block(Role::Bad, message.text(lang)));
+                blocks.push(Block::Prose(error_excerpt::error_lines(error)));
+            }
+            GradingStatus::Judged(attempt) => self.push_verdict(attempt, &mut blocks),
         }
-        blocks.extend(self.hints());
+        blocks.extend(self.hint_blocks());
         Page { title: Text::plain(Say::Head.fill(lang, &args)), blocks }
     }
 
-    fn one(&self, role: Role, text: &str) -> Block {
+    fn status_block(&self, role: Role, text: &str) -> Block {
         Block::Prose(vec![Text::state(role, text, self.ascii)])
     }
 
-    fn verdict(&self, attempt: &ExerciseAttempt, blocks: &mut Vec<Block>) {
+    fn push_verdict(&self, attempt: &ExerciseAttempt, blocks: &mut Vec<Block>) {
         let (lang, verdict) = (self.words.lang, &attempt.verdict);
         if !verdict.open.is_empty() {
-            let say = if attempt.runs.is_empty() { Say::Predict } else { Say::Answers };
-            blocks.push(self.one(Role::Waiting, say.text(lang)));
-            blocks.push(Block::Chain(self.questions(&attempt.work)));
+            let message = if attempt.runs.is_empty() { Say::Predict } else { Say::Answers };
+            blocks.push(self.status_block(Role::Waiting, message.text(lang)));
+            blocks.push(Block::Chain(self.question_list(&attempt.work)));
             return;
         }
-        let held = verdict.lines.iter().filter(|line| line.held).count();
-        let args = [("held", held.to_string()), ("all", verdict.lines.len().to_string())];
+        let passed = verdict.lines.iter().filter(|line| line.held).count();
+        let args = [("held", passed.to_string()), ("all", verdict.lines.len().to_string())];
         let head = if verdict.passed() {
-            let say = if attempt.wants_seeds() { Say::HeldFirst } else { Say::Held };
-            Text::state(Role::Good, say.fill(lang, &args), self.ascii)
+            let message = if attempt.wants_seeds() { Say::HeldFirst } else { Say::Held };
+            Text::state(Role::Good, message.fill(lang, &args), self.ascii)
         } else {
             Text::state(Role::Bad, Say::NotHeld.fill(lang, &args), self.ascii)
         };
         let mut texts = vec![head];
-        // Whoever has not tried yet has made no error.
+        // Don't report a mistake before the first attempt.
         if let Some((_, note)) = verdict.note.as_ref().filter(|_| self.record.attempts > 0) {
             let note = Say::MistakeNote.fill(lang, &[("note", note.as_str())]);
             texts.push(Text::state(Role::Warning, note, self.ascii));
         }
         blocks.push(Block::Prose(texts));
         let numbered = verdict.lines.iter().enumerate();
-        let links = numbered.flat_map(|(number, line)| self.line(Place::Line(number), line));
+        let links =
+            numbered.flat_map(|(number, line)| self.check_links(TaskItem::Line(number), line));
         blocks.push(Block::Chain(links.collect()));
-        let is_of_a_value = |line: &CheckResult| fails_on_one_value(self.exercise, line);
-        if attempt.wants_seeds() && !verdict.lines.iter().any(is_of_a_value) {
-            self.seeds(verdict.passed(), blocks);
+        let is_value_failure = |line: &CheckResult| fails_on_one_value(self.exercise, line);
+        if attempt.wants_seeds() && !verdict.lines.iter().any(is_value_failure) {
+            self.push_seed_results(verdict.passed(), blocks);
         }
         if self.record.state == ExerciseState::Done {
-            self.finished(&verdict.why(self.exercise, lang), blocks);
+            self.push_debrief(&verdict.why(self.exercise, lang), blocks);
         }
     }
 
-    /// Every question with the answer it has.
-    fn questions(&self, work: &Submission) -> Vec<Link> {
-        let given = |question: &ExerciseQuestion| {
+    /// Lists each question with its current answer.
+    fn question_list(&self, work: &Submission) -> Vec<ChainLink> {
+        let answer_to = |question: &ExerciseQuestion| {
             let Submission::Answers(answers) = work else { return None };
             let answer = answers.get(&question.name)?;
             match answer {
@@ -233,9 +239,9 @@ impl Task<'_> {
                 LearnerAnswer::Text(_) | LearnerAnswer::List(_) => Some(answer.shown()),
             }
         };
-        let both = |question: &ExerciseQuestion| {
-            let target = Place::Question(question.name.clone()).target();
-            let under = match given(question) {
+        let question_links = |question: &ExerciseQuestion| {
+            let target = TaskItem::Question(question.name.clone()).target();
+            let under = match answer_to(question) {
                 Some(answer) => {
                     let answer = format!("{answer} {}", question.unit);
                     let text = Say::Given.fill(self.words.lang, &[("answer", answer.trim())]);
@@ -243,7 +249,7 @@ impl Task<'_> {
                 }
                 None => Text::state(Role::Waiting, Say::NoAnswer.text(self.words.lang), self.ascii),
             };
-            let link = |depth: u32, text: Text| Link {
+            let link = |depth: u32, text: Text| ChainLink {
                 target: Some(target.clone()),
                 depth,
                 at: String::new(),
@@ -251,38 +257,39 @@ impl Task<'_> {
             };
             [link(0, Text::plain(question.ask.as_str())), link(1, under)]
         };
-        self.exercise.questions.iter().flat_map(both).collect()
+        self.exercise.questions.iter().flat_map(question_links).collect()
     }
 
-    /// One demand: whether it held, and what stands against it.
-    fn line(&self, place: Place, line: &CheckResult) -> Vec<Link> {
+    /// Shows whether a check passed and, if not, the evidence.
+    fn check_links(&self, item: TaskItem, line: &CheckResult) -> Vec<ChainLink> {
         let lang = self.words.lang;
         let role = if line.held { Role::Good } else { Role::Bad };
-        let target = Some(place.target());
-        let link = |depth: u32, text: Text| Link {
+        let target = Some(item.target());
+        let link = |depth: u32, text: Text| ChainLink {
             target: target.clone(),
             depth,
             at: String::new(),
             text,
         };
         let at = line.at.map(|at| number_format::moment(lang, at));
-        let demand = match &at {
+        let expectation = match &at {
             Some(at) if line.held && line.sides.is_none() => {
                 let args = [("demand", line.demand.as_str()), ("at", at.as_str())];
                 Say::At.fill(lang, &args)
             }
             Some(_) | None => line.demand.clone(),
         };
-        let mut links = vec![link(0, Text::state(role, demand, self.ascii))];
+        let mut links = vec![link(0, Text::state(role, expectation, self.ascii))];
         let mut under = |text: String| links.push(link(1, Text::plain(text)));
-        if let Some((given, _)) = &line.sides {
+        if let Some((submitted, _)) = &line.sides {
             under(line.seen.clone());
             let first = self.record.first.get(&line.name);
-            // A number stands there with its point, and the answer with its unit.
+            // The stored number uses a decimal point, and the displayed answer includes its unit.
             let first = first.map(|first| decimal(lang, first));
-            if let Some(first) = first.filter(|first| !given.starts_with(first.as_str())) {
-                let asked = self.exercise.questions.iter().find(|asked| asked.name == line.name);
-                let unit = asked.map_or("", |asked| asked.unit.as_str());
+            if let Some(first) = first.filter(|first| !submitted.starts_with(first.as_str())) {
+                let question =
+                    self.exercise.questions.iter().find(|question| question.name == line.name);
+                let unit = question.map_or("", |question| question.unit.as_str());
                 let answer = format!("{first} {unit}");
                 under(Say::FirstGuess.fill(lang, &[("answer", answer.trim())]));
             }
@@ -311,39 +318,41 @@ impl Task<'_> {
         links
     }
 
-    /// What chance has to do with it.
-    fn seeds(&self, first_passed: bool, blocks: &mut Vec<Block>) {
+    /// Reports whether the result depends on the seed.
+    fn push_seed_results(&self, first_passed: bool, blocks: &mut Vec<Block>) {
         let (lang, seeds) = (self.words.lang, self.seeds);
         let passed = u64::try_from(seeds.passed.len()).unwrap_or(u64::MAX);
-        let all = Seeds::all();
+        let total = SeedResults::all();
         let args = [
             ("played", seeds.played.to_string()),
             ("passed", passed.to_string()),
-            ("all", all.to_string()),
+            ("all", total.to_string()),
         ];
         if let Some((seed, lines)) = &seeds.broken {
             let text = Say::SeedBroken.fill(lang, &[("seed", seed.to_string())]);
-            blocks.push(self.one(Role::Bad, &text));
+            blocks.push(self.status_block(Role::Bad, &text));
             let failed = lines.iter().enumerate().filter(|(_, line)| !line.held);
-            let links = failed.flat_map(|(number, line)| self.line(Place::Seed(number), line));
+            let links =
+                failed.flat_map(|(number, line)| self.check_links(TaskItem::Seed(number), line));
             blocks.push(Block::Chain(links.collect()));
         }
-        let (role, say) = match (seeds.is_done(), passed) {
+        let (role, message) = match (seeds.is_done(), passed) {
             (false, _) => (Role::Starting, Say::SeedsRun),
-            (true, passed) if passed == all && first_passed => (Role::Good, Say::SeedsAll),
-            (true, passed) if passed == all => (Role::Warning, Say::SeedsFirst),
+            (true, passed) if passed == total && first_passed => (Role::Good, Say::SeedsAll),
+            (true, passed) if passed == total => (Role::Warning, Say::SeedsFirst),
             (true, 0) => (Role::Unknown, Say::SeedsNone),
             (true, _) => (Role::Warning, Say::SeedsSome),
         };
-        blocks.push(self.one(role, &say.fill(lang, &args)));
+        blocks.push(self.status_block(role, &message.fill(lang, &args)));
     }
 
-    fn finished(&self, why: &str, blocks: &mut Vec<Block>) {
-        blocks.push(self.one(Role::Good, &self.words.text(Say::Done)));
+    fn push_debrief(&self, explanation: &str, blocks: &mut Vec<Block>) {
+        blocks.push(self.status_block(Role::Good, &self.words.text(Say::Done)));
         let lang = self.words.lang;
-        for (key, text) in
-            [(Say::WhyItWorked, why), (Say::InRealClusters, self.exercise.debrief.real.text(lang))]
-        {
+        for (key, text) in [
+            (Say::WhyItWorked, explanation),
+            (Say::InRealClusters, self.exercise.debrief.real.text(lang)),
+        ] {
             blocks.push(Block::Heading(Text::new(Role::Title, key.text(lang))));
             blocks.push(Block::Prose(vec![Text::plain(text)]));
         }
@@ -351,8 +360,8 @@ impl Task<'_> {
             |id: &str| localized_exercise(id, self.words.lang)?.value.map(|next| next.title);
         if let Some((id, title)) = self.next.and_then(|id| Some((id, title(id)?))) {
             let text = Say::Next.fill(self.words.lang, &[("id", id), ("title", title.as_str())]);
-            blocks.push(Block::Chain(vec![Link {
-                target: Some(Place::Exercise(id.to_owned()).target()),
+            blocks.push(Block::Chain(vec![ChainLink {
+                target: Some(TaskItem::Exercise(id.to_owned()).target()),
                 depth: 0,
                 at: String::new(),
                 text: Text::state(Role::Act, text, self.ascii),
@@ -360,13 +369,13 @@ impl Task<'_> {
         }
     }
 
-    /// The rungs that were shown, and how many there are.
-    fn hints(&self) -> Vec<Block> {
-        let all = self.exercise.hints.len();
-        let shown = usize::try_from(self.record.hint).unwrap_or(all).min(all);
+    /// The hints revealed so far, and their total number.
+    fn hint_blocks(&self) -> Vec<Block> {
+        let total = self.exercise.hints.len();
+        let shown = usize::try_from(self.record.hint).unwrap_or(total).min(total);
         let mut lines: Vec<Text> = hints(self.exercise, shown, self.words.lang);
-        if shown < all {
-            let args = [("rung", shown.to_string()), ("all", all.to_string())];
+        if shown < total {
+            let args = [("rung", shown.to_string()), ("all", total.to_string())];
             lines.push(Text::new(Role::Faint, self.words.fill(Say::HintHow, &args)));
         }
         let title = Text::new(Role::Title, Say::HintTitle.text(self.words.lang));
@@ -374,41 +383,47 @@ impl Task<'_> {
     }
 }
 
-/// Whether a line failed on one of a case's values. The further seeds take turns with these, so
-/// their results say nothing about chance.
+/// Whether a check failed for one of a case's values. The additional seeds cycle through these values, so
+/// their results don't indicate seed dependence.
 pub(super) fn fails_on_one_value(exercise: &Exercise, line: &CheckResult) -> bool {
     let case = line.case.as_deref().filter(|_| !line.held).unwrap_or_default();
-    exercise.cases.iter().any(|it| it.each.len() > 1 && case.starts_with(&format!("{}: ", it.name)))
+    exercise
+        .cases
+        .iter()
+        .any(|variant| variant.each.len() > 1 && case.starts_with(&format!("{}: ", variant.name)))
 }
 
-/// Whether a reason begins with a diagnostic and its code: the file was read, and is invalid.
-pub(super) fn is_diagnostic(why: &str) -> bool {
-    why.trim_start().lines().next().is_some_and(|first| first.contains("]: "))
+/// Whether the error starts with a diagnostic code, meaning that the file was read but is invalid.
+pub(super) fn is_diagnostic(error: &str) -> bool {
+    error.trim_start().lines().next().is_some_and(|first| first.contains("]: "))
 }
 
-/// The first rungs of the hint.
+/// Formats the first `shown` hints.
 #[must_use]
 pub fn hints(exercise: &Exercise, shown: usize, lang: Lang) -> Vec<Text> {
-    let all = exercise.hints.len().to_string();
-    let rungs = exercise.hints.iter().take(shown).enumerate();
-    rungs
-        .map(|(place, hint)| {
+    let total = exercise.hints.len().to_string();
+    let levels = exercise.hints.iter().take(shown).enumerate();
+    levels
+        .map(|(index, hint)| {
             let args =
-                [("rung", (place + 1).to_string()), ("all", all.clone()), ("hint", hint.clone())];
+                [("rung", (index + 1).to_string()), ("all", total.clone()), ("hint", hint.clone())];
             Text::plain(Say::HintOf.fill(lang, &args))
         })
         .collect()
 }
 
-/// The exercise after this one that is neither done nor skipped, the first ones last.
+/// Returns the next exercise that is neither done nor skipped, wrapping around at the end.
 #[must_use]
-pub fn next_after(id: &str, state: impl Fn(&str) -> ExerciseState) -> Option<&'static str> {
+pub fn next_unfinished_exercise(
+    id: &str,
+    state: impl Fn(&str) -> ExerciseState,
+) -> Option<&'static str> {
     let ids = embedded_assets::exercise_ids();
-    let here = ids.iter().position(|one| *one == id).map_or(0, |place| place + 1);
-    let (before, after) = ids.split_at(here);
-    let mut all = after.iter().chain(before).copied();
-    all.find(|one| {
-        *one != id && !matches!(state(one), ExerciseState::Done | ExerciseState::Skipped)
+    let start = ids.iter().position(|other| *other == id).map_or(0, |index| index + 1);
+    let (before, after) = ids.split_at(start);
+    let mut candidates = after.iter().chain(before).copied();
+    candidates.find(|other| {
+        *other != id && !matches!(state(other), ExerciseState::Done | ExerciseState::Skipped)
     })
 }
 
@@ -418,32 +433,32 @@ mod tests {
     use crate::course::grading::load_embedded;
     use crate::course::{LearnerProgress, attempt, exercise};
     use crate::dashboard::effective_keymap::Keymap;
-    use crate::dashboard::screen_reader::speak;
+    use crate::dashboard::screen_reader::describe_page;
 
-    fn said(id: &str, file: &str) -> String {
+    fn render_task(id: &str, file: &str) -> String {
         let exercise = exercise(id).and_then(|loaded| loaded.value).expect("an exercise");
         let work = load_embedded(&exercise, file).value.expect("its file");
-        let tried = attempt(&exercise, work, Lang::Tr).expect("judged");
+        let graded = attempt(&exercise, work, Lang::Tr).expect("judged");
         let mut progress = LearnerProgress::default();
         progress.next_hint(id, exercise.hints.len());
         progress.of(id).attempts = 1;
-        let task = Task {
+        let task = TaskPanel {
             exercise: &exercise,
             record: progress.of(id),
-            standing: &Standing::Judged(Box::new(tried)),
-            seeds: &Seeds::default(),
+            standing: &GradingStatus::Judged(Box::new(graded)),
+            seeds: &SeedResults::default(),
             skipped: &[],
             next: None,
-            words: Words { lang: Lang::Tr, keys: &Keymap::default() },
+            words: MessageFormatter { lang: Lang::Tr, keys: &Keymap::default() },
             ascii: false,
         };
-        speak(&task.page(), Lang::Tr).join("\n")
+        describe_page(&task.page(), Lang::Tr).join("\n")
     }
 
     #[test]
-    fn a_wrong_answer_names_time_object_and_cause() {
-        let said = said("14-b-alarmi-kisalt", "yanlis-yalniz-pay.ron");
-        for wanted in [
+    fn failed_check_reports_time_object_and_cause() {
+        let text = render_task("14-b-alarmi-kisalt", "yanlis-yalniz-pay.ron");
+        for expected in [
             "60. saniyede n2",
             "2/3 tuttu",
             "olan: 150,000 s anında",
@@ -452,30 +467,30 @@ mod tests {
             "yanılgı",
             "ipucu 1/4",
         ] {
-            assert!(said.contains(wanted), "{wanted} in\n{said}");
+            assert!(text.contains(expected), "{expected} in\n{text}");
         }
     }
 
     #[test]
-    fn an_outcome_stands_beside_its_prediction_once_that_is_right() {
-        let wrong = said("14-a-dugum-zaman-cizgisi", "yanlis-hemen.ron");
+    fn outcome_is_shown_only_after_a_correct_prediction() {
+        let wrong = render_task("14-a-dugum-zaman-cizgisi", "yanlis-hemen.ron");
         assert!(wrong.contains("doğrusu daha büyük") && !wrong.contains("olan 48,"), "{wrong}");
-        let right = said("14-a-dugum-zaman-cizgisi", "solution.ron");
+        let right = render_task("14-a-dugum-zaman-cizgisi", "solution.ron");
         assert!(right.contains("tahmin 48 s · olan 48,"), "{right}");
-        let open = self::said("14-a-dugum-zaman-cizgisi", "start.ron");
+        let open = self::render_task("14-a-dugum-zaman-cizgisi", "start.ron");
         assert!(open.contains("Önce tahmin edin") && !open.contains("olan"), "{open}");
     }
 
     #[test]
-    fn places_are_read_as_they_are_written() {
-        for place in [
-            Place::Line(3),
-            Place::Seed(0),
-            Place::Question("ilk".to_owned()),
-            Place::Exercise("14-b".to_owned()),
+    fn task_items_round_trip_through_targets() {
+        for item in [
+            TaskItem::Line(3),
+            TaskItem::Seed(0),
+            TaskItem::Question("ilk".to_owned()),
+            TaskItem::Exercise("14-b".to_owned()),
         ] {
-            assert_eq!(Place::of(&place.target()), Some(place));
+            assert_eq!(TaskItem::of(&item.target()), Some(item));
         }
-        assert_eq!(Place::of(&Target::Named("lesson/14".to_owned())), None);
+        assert_eq!(TaskItem::of(&Target::Named("lesson/14".to_owned())), None);
     }
 }

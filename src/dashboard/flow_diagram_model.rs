@@ -1,80 +1,83 @@
 //! The model of a left-to-right flow diagram: an API call through its access checks, a request from
 //! DNS name to response, or a key through a controller's work queue.
 //!
-//! It keeps the laws of the map: quiet when well, and colour only where the way ends.
+//! Like the map, it is muted when healthy and uses colour only where the flow stops.
 
 use super::page_model::{Role, Target, Text};
 
-/// A sentence, and the way that it speaks of. It stands at the top of its page and stays in sight.
+#[doc(hidden)]
+pub use crate::aliases::flow_diagram_model::*;
+
+/// A flow diagram with a caption, pinned to the top of its page.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Diagram {
-    /// What it stands for, where no line below it does.
+    /// The diagram's selection target, if no line below it has that target.
     pub target: Option<Target>,
-    /// The one thing to know.
+    /// A one-sentence summary.
     pub says: Text,
-    /// From left to right; none where the lines below are the picture.
-    pub stations: Vec<Station>,
+    /// The stages from left to right. Empty if only the caption is needed.
+    pub stations: Vec<FlowStage>,
 }
 
-/// What happens at a station.
+/// The outcome of a stage.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Passing {
-    /// Nothing is decided here.
+pub enum StageOutcome {
+    /// The stage makes no decision.
     Plain,
-    /// It lets through.
+    /// The flow passes the stage.
     Passes,
-    /// Something waits or is at risk here, and the way goes on.
+    /// The flow continues, but is delayed or at risk.
     Holds,
-    /// The way ends here.
+    /// The flow stops at this stage.
     Stops,
-    /// The way leads past it.
+    /// The flow bypasses this stage.
     Skipped,
-    /// The way has ended before.
+    /// The flow stopped at an earlier stage.
     Unreached,
 }
 
-/// A station.
+/// One box of a flow diagram.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Station {
-    /// Its name.
+pub struct FlowStage {
+    /// The name of the stage.
     pub name: String,
-    /// What happens there.
-    pub passing: Passing,
-    /// The same in a word; its sign goes with [`Passing`].
+    /// The outcome of the stage.
+    pub passing: StageOutcome,
+    /// A short status, shown with the icon of the [`StageOutcome`].
     pub word: String,
-    /// More of it, the most important first.
+    /// Detail lines, most important first.
     pub more: Vec<String>,
 }
 
-impl Passing {
-    /// Its sign, and the role of the sign and its word.
+impl StageOutcome {
+    /// Returns the icon and the style of the status.
     #[must_use]
     pub const fn look(self) -> (&'static str, Role) {
         match self {
-            Passing::Plain => ("", Role::Strong),
-            Passing::Passes => ("✔ ", Role::Good),
-            Passing::Holds => ("▲ ", Role::Warning),
-            Passing::Stops => ("✖ ", Role::Bad),
-            Passing::Skipped | Passing::Unreached => ("", Role::Faint),
+            StageOutcome::Plain => ("", Role::Strong),
+            StageOutcome::Passes => ("✔ ", Role::Good),
+            StageOutcome::Holds => ("▲ ", Role::Warning),
+            StageOutcome::Stops => ("✖ ", Role::Bad),
+            StageOutcome::Skipped | StageOutcome::Unreached => ("", Role::Faint),
         }
     }
 }
 
-impl Station {
-    /// A station with its word.
+impl FlowStage {
+    /// Creates a stage without detail lines.
     #[must_use]
-    pub fn new(name: &str, passing: Passing, word: &str) -> Station {
-        Station { name: name.to_owned(), passing, word: word.to_owned(), more: Vec::new() }
+    pub fn new(name: &str, passing: StageOutcome, word: &str) -> FlowStage {
+        FlowStage { name: name.to_owned(), passing, word: word.to_owned(), more: Vec::new() }
     }
 
-    /// The same with one more line, unless that is empty.
+    /// Adds a detail line unless it is empty.
     #[must_use]
-    pub fn and(mut self, line: &str) -> Station {
+    pub fn and(mut self, line: &str) -> FlowStage {
         self.more.extend((!line.is_empty()).then(|| line.to_owned()));
         self
     }
 
-    /// In a sentence.
+    /// Describes the stage in one sentence.
     #[must_use]
     pub fn said(&self) -> String {
         let parts: Vec<&str> =

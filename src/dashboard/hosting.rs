@@ -1,4 +1,4 @@
-//! What every host of the dashboard does alike, whether its files lie on a disk or in a browser.
+//! Host logic shared by the terminal and the browser, independent of where files are stored.
 
 use crate::course::embedded_assets::{self, WorkspaceSources};
 use crate::course::exercise_attempt::{attempt, grade_with_seed};
@@ -14,14 +14,14 @@ use crate::scenario::source::Sources;
 use crate::texts::dashboard::exercise_panel::Task;
 use crate::texts::{Key as _, Lang};
 
-use super::app::{App, News};
-use super::cells::{Hit, What};
+use super::app::{App, GradingUpdate};
+use super::cells::{Hit, HitTarget};
 use super::default_key_bindings::Command;
 
-/// The file with the progress in the exercises.
-pub const PROGRESS: &str = ".prova/ilerleme.ron";
-/// The file with the progress in the lessons.
-pub const LESSONS: &str = ".prova/dersler.ron";
+/// Stores the exercise progress.
+pub const PROGRESS_FILE: &str = ".prova/ilerleme.ron";
+/// Stores the lesson progress.
+pub const LESSONS_FILE: &str = ".prova/dersler.ron";
 
 /// The fingerprint of the engine's behaviour: a hash of `tests/digests.txt`.
 ///
@@ -31,7 +31,7 @@ pub fn engine_fingerprint() -> String {
     include_str!("engine_fingerprint.txt").trim().to_owned()
 }
 
-/// This build, as links name it.
+/// The build identifier used in links.
 #[must_use]
 pub fn link_version() -> String {
     let engine: String = engine_fingerprint().chars().take(8).collect();
@@ -43,32 +43,34 @@ pub trait FileStore {
     /// Why a write failed.
     type Error;
 
-    /// The texts, for loading.
+    /// Read access to the files.
     fn sources(&self) -> &dyn Sources;
 
-    /// Whether anything has this name.
     fn exists(&self, name: &str) -> bool;
 
-    /// Creates a file; one that exists stays as it is.
+    /// Creates a file unless it already exists.
     ///
-    /// Errors: it cannot be written.
+    /// Errors: the file cannot be written.
     fn create(&mut self, name: &str, text: &str) -> Result<(), Self::Error>;
 
     /// Creates or replaces a file.
     ///
-    /// Errors: it cannot be written.
+    /// Errors: the file cannot be written.
     fn replace(&mut self, name: &str, text: &str) -> Result<(), Self::Error>;
 
-    /// Gives a file an unused name, which is returned; none if there is no such file.
+    /// Renames a file to an unused name and returns that name, or `None` if the file does not exist.
     ///
-    /// Errors: it cannot be renamed.
-    fn put_away(&mut self, name: &str) -> Result<Option<String>, Self::Error>;
+    /// Errors: the file cannot be renamed.
+    fn move_to_backup(&mut self, name: &str) -> Result<Option<String>, Self::Error>;
 }
 
-/// Creates those files of an exercise that are not there yet: the start and the task.
+/// Creates an exercise's starter files and task file if they don't exist.
 ///
 /// Errors: the first write that failed.
-pub fn lay_out<S: FileStore>(exercise: &Exercise, store: &mut S) -> Result<(), S::Error> {
+pub fn create_exercise_files<S: FileStore>(
+    exercise: &Exercise,
+    store: &mut S,
+) -> Result<(), S::Error> {
     let task = workspace_path(exercise, TASK_FILE);
     record_revision(exercise, &exercise.desk_file(), &task, store);
     let mut files = exercise.handouts().into_iter().chain([(task, exercise.text().to_owned())]);
@@ -77,41 +79,42 @@ pub fn lay_out<S: FileStore>(exercise: &Exercise, store: &mut S) -> Result<(), S
 
 /// Renames the learner's files of an exercise, and returns their new names as a list.
 ///
-/// Errors: the first that cannot be renamed.
-pub fn put_away_work<S: FileStore>(
+/// Errors: the first rename that failed.
+pub fn back_up_learner_files<S: FileStore>(
     exercise: &Exercise,
     store: &mut S,
 ) -> Result<Option<String>, S::Error> {
-    let mut kept = Vec::new();
+    let mut backups = Vec::new();
     for file in exercise.watched_files() {
-        kept.extend(store.put_away(&file)?);
+        backups.extend(store.move_to_backup(&file)?);
     }
-    Ok((!kept.is_empty()).then(|| kept.join(", ")))
+    Ok((!backups.is_empty()).then(|| backups.join(", ")))
 }
 
-/// Records the current revision, just before an exercise is laid out, unless the learner's file
-/// `own` may be of another one. `companion` is a file that every version lays out beside it.
+/// Records the current revision before an exercise's files are created, unless `learner_file` may belong to
+/// another revision. `companion` is a file that every version creates next to it.
 ///
-/// A failed write is not reported here: the writes that follow fail too, and say why.
+/// Write errors are ignored, because the following writes fail too and report them.
 pub fn record_revision(
     exercise: &Exercise,
-    own: &str,
+    learner_file: &str,
     companion: &str,
     store: &mut impl FileStore,
 ) {
     let (file, task) =
         (workspace_path(exercise, FINGERPRINT_FILE), workspace_path(exercise, TASK_FILE));
-    let is_new = !store.exists(own);
+    let is_new = !store.exists(learner_file);
     let is_outdated = |text: String| !exercise_revision::is_current_task(exercise, &text);
     if is_new && store.sources().read(&task).is_ok_and(is_outdated) {
-        let _ = store.put_away(&task);
+        let _ = store.move_to_backup(&task);
     }
     let is_current = || {
         let disk = store.sources();
         let folder = RevisionStatus::from_workspace(exercise, disk);
-        let own =
+        let submission =
             load_submission(exercise, &exercise.desk_file(), &WorkspaceSources { disk }).value;
-        own.is_some() && folder.with_work(exercise, own.as_ref()) == RevisionStatus::Current
+        submission.is_some()
+            && folder.with_work(exercise, submission.as_ref()) == RevisionStatus::Current
     };
     if is_new || !store.exists(&file) && (!store.exists(companion) || is_current()) {
         let _ = store.replace(&file, &format!("{}\n", exercise_revision::fingerprint(exercise)));
@@ -126,32 +129,34 @@ pub fn grade(
     disk: &dyn Sources,
     lang: Lang,
     saved: bool,
-) -> (News, Option<Submission>) {
+) -> (GradingUpdate, Option<Submission>) {
     let loaded = load_submission(exercise, &exercise.desk_file(), &WorkspaceSources { disk });
-    let wrong = ron_loader::errors(&loaded, lang);
-    let Some(own) = loaded.value else { return (News::Wrong(wrong), None) };
+    let errors = ron_loader::errors(&loaded, lang);
+    let Some(submission) = loaded.value else { return (GradingUpdate::Wrong(errors), None) };
     let text = exercise.learner_text(disk);
-    match attempt(exercise, own, lang) {
-        Ok(tried) => {
-            let more = tried.wants_seeds().then(|| tried.work.clone());
-            (News::Judged { text, attempt: Box::new(tried), saved }, more)
+    match attempt(exercise, submission, lang) {
+        Ok(graded) => {
+            let pending_work = graded.wants_seeds().then(|| graded.work.clone());
+            (GradingUpdate::Judged { text, attempt: Box::new(graded), saved }, pending_work)
         }
-        Err(why) => (broken(why, lang), None),
+        Err(error) => (invalid_exercise_update(error, lang), None),
     }
 }
 
 /// Grades the learner's work on a further seed.
 #[must_use]
-pub fn grade_seed(exercise: &Exercise, work: &Submission, seed: u64, lang: Lang) -> News {
-    grade_with_seed(exercise, work, seed, lang)
-        .map_or_else(|why| broken(why, lang), |lines| News::Seed { seed, lines })
+pub fn grade_seed(exercise: &Exercise, work: &Submission, seed: u64, lang: Lang) -> GradingUpdate {
+    grade_with_seed(exercise, work, seed, lang).map_or_else(
+        |error| invalid_exercise_update(error, lang),
+        |lines| GradingUpdate::Seed { seed, lines },
+    )
 }
 
-fn broken(why: String, lang: Lang) -> News {
-    News::Wrong(Task::Broken.fill(lang, &[("why", why)]))
+fn invalid_exercise_update(error: String, lang: Lang) -> GradingUpdate {
+    GradingUpdate::Wrong(Task::Broken.fill(lang, &[("why", error)]))
 }
 
-/// The text of a file of answers with one more; none if the file cannot take it.
+/// Returns the answer file's text with an answer set, or `None` if the result would be invalid.
 #[must_use]
 pub fn with_answer(app: &App, text: &str, (name, value): (&str, &str)) -> Option<String> {
     with_field(text, &[app.question_in(name, text)], value).filter(|text| reads(text))
@@ -159,43 +164,43 @@ pub fn with_answer(app: &App, text: &str, (name, value): (&str, &str)) -> Option
 
 /// Merges this program's record of one exercise into the stored progress.
 pub fn merge_record(stored: &mut LearnerProgress, progress: &LearnerProgress, id: &str) {
-    // The file was lost or set aside while this program still knew its records.
+    // The file was deleted or moved, so restore all records from memory.
     if *stored == LearnerProgress::default() {
         stored.clone_from(progress);
-    } else if let Some(own) = progress.exercises.get(id) {
+    } else if let Some(record) = progress.exercises.get(id) {
         let other = std::mem::take(stored.of(id));
-        *stored.of(id) = merged(own.clone(), other);
+        *stored.of(id) = merge_records(record.clone(), other);
     }
 }
 
-/// This program's record of an exercise with what another program has written meanwhile.
-fn merged(mut own: ExerciseRecord, other: ExerciseRecord) -> ExerciseRecord {
+/// Merges this process's record with one written by another process.
+fn merge_records(mut record: ExerciseRecord, other: ExerciseRecord) -> ExerciseRecord {
     if !other.first.is_empty() {
-        own.first.clone_from(&other.first);
+        record.first.clone_from(&other.first);
     }
-    // The record with more attempts has seen the later file.
-    if other.attempts > own.attempts {
-        own.prediction.clone_from(&other.prediction);
+    // The record with more attempts is newer.
+    if other.attempts > record.attempts {
+        record.prediction.clone_from(&other.prediction);
         if other.state == ExerciseState::Done {
-            own.seeds = other.seeds;
-            own.solved_by.clone_from(&other.solved_by);
+            record.seeds = other.seeds;
+            record.solved_by.clone_from(&other.solved_by);
         }
     }
-    own.take_what_it_lacks(other);
-    own
+    record.take_what_it_lacks(other);
+    record
 }
 
-/// A click on a cell. Dragging moves along the timeline only. False if nothing is there.
+/// Handles a mouse click. Dragging affects only the timeline. Returns false if nothing was hit.
 pub fn click(app: &mut App, hits: &[Hit], (column, row): (u16, u16), is_drag: bool) -> bool {
     let Some(hit) = hits.iter().rev().find(|hit| hit.holds(column, row)) else { return false };
     match &hit.what {
-        What::Strip => {
-            let along = u64::from(column.saturating_sub(hit.area.x));
-            app.scrub(along * 10_000 / u64::from(hit.area.width.saturating_sub(1).max(1)));
+        HitTarget::Strip => {
+            let offset = u64::from(column.saturating_sub(hit.area.x));
+            app.scrub(offset * 10_000 / u64::from(hit.area.width.saturating_sub(1).max(1)));
         }
-        What::Stop(..) | What::Tab(_) if is_drag => {}
-        What::Stop(focus, stop) => app.point(*focus, stop),
-        What::Tab(view) => app.command(Command::View(*view)),
+        HitTarget::Stop(..) | HitTarget::Tab(_) if is_drag => {}
+        HitTarget::Stop(focus, stop) => app.point(*focus, stop),
+        HitTarget::Tab(view) => app.command(Command::View(*view)),
     }
     true
 }
@@ -207,13 +212,13 @@ pub fn chapter_ids() -> Vec<String> {
     embedded_assets::chapters().iter().filter_map(id).collect()
 }
 
-/// The chapter that is meant: by its number, its id or the beginning of it.
+/// Finds a chapter by its number, its id or a unique prefix of its id.
 #[must_use]
-pub fn meant<'i>(named: &str, ids: &'i [String]) -> Option<&'i str> {
+pub fn find_chapter<'i>(query: &str, ids: &'i [String]) -> Option<&'i str> {
     let number = |id: &str| id.split('-').next().and_then(|number| number.parse::<u32>().ok());
-    let own = named.parse::<u32>().ok();
-    let mut begun = ids.iter().filter(|id| id.starts_with(named));
-    let only = begun.next().filter(|_| begun.next().is_none());
-    let exact = ids.iter().find(|id| own.is_some() && number(id) == own);
+    let query_number = query.parse::<u32>().ok();
+    let mut prefixed = ids.iter().filter(|id| id.starts_with(query));
+    let only = prefixed.next().filter(|_| prefixed.next().is_none());
+    let exact = ids.iter().find(|id| query_number.is_some() && number(id) == query_number);
     exact.or(only).map(String::as_str)
 }

@@ -1,104 +1,105 @@
 //! Key presses, independent of terminal and browser.
 //!
-//! On a Turkish keyboard `i` and `ı` are two keys, and Shift gives `İ` and `I`. Nobody shall have
-//! to think of that: the four are one key here. What a person types into a line stays as typed.
+//! On a Turkish keyboard `i` and `ı` are separate keys, and Shift gives `İ` and `I`. Bindings treat all four
+//! as one key. Text input is left as typed.
 
 use std::fmt;
 
 use crate::texts::fold;
 
-/// A key.
+#[doc(hidden)]
+pub use crate::aliases::key_press::*;
+
+/// A key on the keyboard.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Key {
-    /// A letter, a digit, a sign; a blank is the space bar.
+    /// A printable character, including the space bar.
     Letter(char),
-    /// Enter.
+    /// The Enter key.
     Enter,
-    /// Escape.
+    /// The Escape key.
     Esc,
-    /// Tab.
+    /// The Tab key.
     Tab,
-    /// The letter before goes.
+    /// The Backspace key.
     Backspace,
-    /// The letter behind goes.
+    /// The Delete key.
     Delete,
-    /// ↑
+    /// The up arrow.
     Up,
-    /// ↓
+    /// The down arrow.
     Down,
-    /// ←
+    /// The left arrow.
     Left,
-    /// →
+    /// The right arrow.
     Right,
-    /// A page up.
+    /// The Page Up key.
     PageUp,
-    /// A page down.
+    /// The Page Down key.
     PageDown,
-    /// To the beginning.
+    /// The Home key.
     Home,
-    /// To the end.
+    /// The End key.
     End,
 }
 
-/// A key with what was held down with it.
+/// A key and its modifiers.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub struct Press {
-    /// The key.
+pub struct KeyPress {
+    /// The key that was pressed.
     pub key: Key,
-    /// Shift, where the key does not say so itself (`B` does).
+    /// Whether Shift was held. Not set for characters such as `B`, which imply it.
     pub shift: bool,
-    /// Control.
+    /// Whether Control was held.
     pub ctrl: bool,
 }
 
-impl Press {
-    /// A key alone.
+impl KeyPress {
+    /// A key without modifiers.
     #[must_use]
-    pub const fn of(key: Key) -> Press {
-        Press { key, shift: false, ctrl: false }
+    pub const fn of(key: Key) -> KeyPress {
+        KeyPress { key, shift: false, ctrl: false }
     }
 
-    /// A letter alone.
+    /// A character without modifiers.
     #[must_use]
-    pub const fn letter(letter: char) -> Press {
-        Press::of(Key::Letter(letter))
+    pub const fn letter(ch: char) -> KeyPress {
+        KeyPress::of(Key::Letter(ch))
     }
 
     /// A key with Shift.
     #[must_use]
-    pub const fn shift(key: Key) -> Press {
-        Press { key, shift: true, ctrl: false }
+    pub const fn shift(key: Key) -> KeyPress {
+        KeyPress { key, shift: true, ctrl: false }
     }
 
     /// A letter with Control.
     #[must_use]
-    pub const fn ctrl(letter: char) -> Press {
-        Press { key: Key::Letter(letter), shift: false, ctrl: true }
+    pub const fn ctrl(ch: char) -> KeyPress {
+        KeyPress { key: Key::Letter(ch), shift: false, ctrl: true }
     }
 
-    /// The press by which bindings are found: the four letters i are one, a letter says itself
-    /// whether it is a capital.
+    /// Normalizes the press for binding lookup: maps `I`, `İ` and `ı` to `i`, and clears Shift on characters.
     #[must_use]
-    pub fn plain(self) -> Press {
-        let Key::Letter(letter) = self.key else { return self };
-        let letter = match letter {
+    pub fn plain(self) -> KeyPress {
+        let Key::Letter(ch) = self.key else { return self };
+        let ch = match ch {
             'I' | 'İ' | 'ı' => 'i',
             other if self.ctrl => other.to_ascii_lowercase(),
             other => other,
         };
-        Press { key: Key::Letter(letter), shift: false, ctrl: self.ctrl }
+        KeyPress { key: Key::Letter(ch), shift: false, ctrl: self.ctrl }
     }
 
-    /// The letter that this press types into a line, if it types one.
+    /// The character that this press enters, if any.
     #[must_use]
     pub fn typed(self) -> Option<char> {
-        let Key::Letter(letter) = self.key else { return None };
-        (!self.ctrl).then_some(letter)
+        let Key::Letter(ch) = self.key else { return None };
+        (!self.ctrl).then_some(ch)
     }
 }
 
-/// The names of keys that no single letter shows: first as the program writes one, then as people
-/// may, too.
+/// Names of special keys. The first name of a key is used for display, and the others are aliases.
 const NAMES: &[(&str, Key)] = &[
     ("Space", Key::Letter(' ')),
     ("boşluk", Key::Letter(' ')),
@@ -125,42 +126,42 @@ const NAMES: &[(&str, Key)] = &[
     ("End", Key::End),
 ];
 
-/// How Shift is written before a key.
+/// The accepted prefixes for Shift.
 const SHIFT: &[&str] = &["⇧", "shift+", "shift-"];
-/// How Control is.
+/// The accepted prefixes for Control.
 const CTRL: &[&str] = &["^", "ctrl+", "ctrl-"];
 
-/// A press as people read it: `Space`, `⇧→`, `^P`.
-impl fmt::Display for Press {
+/// Formats a press as `Space`, `⇧→` or `^P`.
+impl fmt::Display for KeyPress {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str(if self.ctrl { CTRL[0] } else { "" })?;
         f.write_str(if self.shift { SHIFT[0] } else { "" })?;
         match (NAMES.iter().find(|(_, key)| *key == self.key), self.key) {
             (Some((name, _)), _) => f.write_str(name),
-            (None, Key::Letter(letter)) if self.ctrl => {
-                write!(f, "{}", letter.to_ascii_uppercase())
+            (None, Key::Letter(ch)) if self.ctrl => {
+                write!(f, "{}", ch.to_ascii_uppercase())
             }
-            (None, Key::Letter(letter)) => write!(f, "{letter}"),
+            (None, Key::Letter(ch)) => write!(f, "{ch}"),
             (None, other) => write!(f, "{other:?}"),
         }
     }
 }
 
-/// Every name that a key can have besides its letter, for who mistyped one.
-pub fn names() -> impl Iterator<Item = &'static str> {
+/// The names of all special keys, for spelling suggestions.
+pub fn key_names() -> impl Iterator<Item = &'static str> {
     NAMES.iter().map(|(name, _)| *name)
 }
 
-/// The one key that is written so: `p`, `Space`, `⇧→`, `shift+right`, `^P`, `ctrl-p`.
+/// Parses a key such as `p`, `Space`, `⇧→`, `shift+right`, `^P` or `ctrl-p`.
 ///
-/// None where no key has that name, and where no terminal tells it from another (`⇧Enter`).
+/// Returns `None` for an unknown name, or a combination that terminals cannot distinguish (`⇧Enter`).
 #[must_use]
-pub fn named(word: &str) -> Option<Press> {
+pub fn parse_key(word: &str) -> Option<KeyPress> {
     let (mut rest, mut shift, mut ctrl) = (word, false, false);
     loop {
-        if let Some(key) = behind(rest, SHIFT) {
+        if let Some(key) = strip_modifier(rest, SHIFT) {
             (rest, shift) = (key, true);
-        } else if let Some(key) = behind(rest, CTRL) {
+        } else if let Some(key) = strip_modifier(rest, CTRL) {
             (rest, ctrl) = (key, true);
         } else {
             break;
@@ -169,17 +170,18 @@ pub fn named(word: &str) -> Option<Press> {
     let folded = fold(rest);
     let key = match NAMES.iter().find(|(name, _)| fold(name) == folded) {
         Some((_, key)) => *key,
-        None => Key::Letter(only(rest.chars())?),
+        None => Key::Letter(single_char(rest.chars())?),
     };
     match key {
-        Key::Letter(letter) if letter.is_control() => None,
-        Key::Letter(letter) if ctrl => (letter.is_ascii_alphabetic() && !shift)
-            .then(|| Press::ctrl(letter.to_ascii_lowercase())),
-        Key::Letter(letter) if shift => {
-            only(letter.to_uppercase()).filter(|capital| capital.is_uppercase()).map(Press::letter)
+        Key::Letter(ch) if ch.is_control() => None,
+        Key::Letter(ch) if ctrl => {
+            (ch.is_ascii_alphabetic() && !shift).then(|| KeyPress::ctrl(ch.to_ascii_lowercase()))
         }
+        Key::Letter(ch) if shift => single_char(ch.to_uppercase())
+            .filter(|capital| capital.is_uppercase())
+            .map(KeyPress::letter),
         Key::Letter(_) | Key::Enter | Key::Esc | Key::Tab | Key::Backspace => {
-            (!shift && !ctrl).then_some(Press::of(key))
+            (!shift && !ctrl).then_some(KeyPress::of(key))
         }
         Key::Delete
         | Key::Up
@@ -189,34 +191,34 @@ pub fn named(word: &str) -> Option<Press> {
         | Key::PageUp
         | Key::PageDown
         | Key::Home
-        | Key::End => Some(Press { key, shift, ctrl }),
+        | Key::End => Some(KeyPress { key, shift, ctrl }),
     }
 }
 
-/// What stands behind one of these signs; a sign that stands alone is a key itself.
-fn behind<'w>(word: &'w str, leads: &[&str]) -> Option<&'w str> {
-    leads.iter().find_map(|lead| {
-        let (before, rest) = word.split_at_checked(lead.len())?;
-        (before.eq_ignore_ascii_case(lead) && !rest.is_empty()).then_some(rest)
+/// A prefix with nothing after it is a key, not a modifier.
+fn strip_modifier<'w>(word: &'w str, prefixes: &[&str]) -> Option<&'w str> {
+    prefixes.iter().find_map(|prefix| {
+        let (before, rest) = word.split_at_checked(prefix.len())?;
+        (before.eq_ignore_ascii_case(prefix) && !rest.is_empty()).then_some(rest)
     })
 }
 
-fn only(mut letters: impl Iterator<Item = char>) -> Option<char> {
-    letters.next().filter(|_| letters.next().is_none())
+fn single_char(mut chars: impl Iterator<Item = char>) -> Option<char> {
+    chars.next().filter(|_| chars.next().is_none())
 }
 
-/// Keys as a person writes them: `5 f`, `g 60s enter`, `shift+right`, `ctrl+p`.
+/// Parses space-separated keys: `5 f`, `g 60s enter`, `shift+right`, `ctrl+p`.
 ///
 /// A word that names no key is typed letter by letter.
 #[must_use]
-pub fn line_of_keys(line: &str) -> Vec<Press> {
-    line.split_whitespace().flat_map(word).collect()
+pub fn parse_key_sequence(line: &str) -> Vec<KeyPress> {
+    line.split_whitespace().flat_map(parse_key_or_text).collect()
 }
 
-fn word(word: &str) -> Vec<Press> {
-    match named(word) {
+fn parse_key_or_text(word: &str) -> Vec<KeyPress> {
+    match parse_key(word) {
         Some(press) => vec![press],
-        None => word.chars().map(Press::letter).collect(),
+        None => word.chars().map(KeyPress::letter).collect(),
     }
 }
 
@@ -225,44 +227,47 @@ mod tests {
     use super::*;
 
     #[test]
-    fn all_letters_i_are_one_key() {
-        for letter in ['i', 'I', 'ı', 'İ'] {
-            assert_eq!(Press::letter(letter).plain(), Press::letter('i'));
-            assert_eq!(Press::letter(letter).typed(), Some(letter));
+    fn dotted_and_dotless_i_are_the_same_key() {
+        for ch in ['i', 'I', 'ı', 'İ'] {
+            assert_eq!(KeyPress::letter(ch).plain(), KeyPress::letter('i'));
+            assert_eq!(KeyPress::letter(ch).typed(), Some(ch));
         }
-        assert_ne!(Press::letter('B').plain(), Press::letter('b').plain());
+        assert_ne!(KeyPress::letter('B').plain(), KeyPress::letter('b').plain());
     }
 
     #[test]
-    fn keys_are_written_by_name_and_the_rest_is_typed() {
+    fn key_sequence_parses_names_and_types_other_words() {
         let line = "5 shift+right ctrl+p boşluk 60s Enter";
-        let letters = "60s".chars().map(Press::letter);
-        let mut wanted = vec![Press::letter('5'), Press::shift(Key::Right), Press::ctrl('p')];
-        wanted.push(Press::letter(' '));
-        wanted.extend(letters);
-        wanted.push(Press::of(Key::Enter));
-        assert_eq!(line_of_keys(line), wanted);
+        let chars = "60s".chars().map(KeyPress::letter);
+        let mut expected =
+            vec![KeyPress::letter('5'), KeyPress::shift(Key::Right), KeyPress::ctrl('p')];
+        expected.push(KeyPress::letter(' '));
+        expected.extend(chars);
+        expected.push(KeyPress::of(Key::Enter));
+        assert_eq!(parse_key_sequence(line), expected);
     }
 
     #[test]
-    fn a_key_is_read_as_it_is_shown() {
-        let arrow = Press { key: Key::Up, shift: true, ctrl: true };
-        let keys = NAMES.iter().map(|(_, key)| Press::of(*key));
-        let others = ['p', 'Ö', '^', '-', '+'].map(Press::letter).into_iter();
-        for press in keys.chain(others).chain([Press::ctrl('p'), Press::shift(Key::Right), arrow]) {
-            assert_eq!(named(&press.to_string()), Some(press), "{press}");
+    fn displayed_key_names_round_trip() {
+        let arrow = KeyPress { key: Key::Up, shift: true, ctrl: true };
+        let keys = NAMES.iter().map(|(_, key)| KeyPress::of(*key));
+        let others = ['p', 'Ö', '^', '-', '+'].map(KeyPress::letter).into_iter();
+        for press in
+            keys.chain(others).chain([KeyPress::ctrl('p'), KeyPress::shift(Key::Right), arrow])
+        {
+            assert_eq!(parse_key(&press.to_string()), Some(press), "{press}");
         }
-        assert_eq!(Press::letter(' ').to_string(), "Space");
-        assert_eq!(Press::ctrl('p').to_string(), "^P");
+        assert_eq!(KeyPress::letter(' ').to_string(), "Space");
+        assert_eq!(KeyPress::ctrl('p').to_string(), "^P");
     }
 
     #[test]
-    fn a_key_has_many_spellings_and_a_wrong_one_is_none() {
+    fn parses_alternative_spellings_and_rejects_invalid_names() {
         let rows = [
-            ("ctrl-P", Some(Press::ctrl('p'))),
-            ("Shift+sağ", Some(Press::shift(Key::Right))),
-            ("⇧b", Some(Press::letter('B'))),
-            ("SPACE", Some(Press::letter(' '))),
+            ("ctrl-P", Some(KeyPress::ctrl('p'))),
+            ("Shift+sağ", Some(KeyPress::shift(Key::Right))),
+            ("⇧b", Some(KeyPress::letter('B'))),
+            ("SPACE", Some(KeyPress::letter(' '))),
             ("⇧Enter", None),
             ("⇧.", None),
             ("^ş", None),
@@ -271,7 +276,7 @@ mod tests {
             ("", None),
         ];
         for (word, press) in rows {
-            assert_eq!(named(word), press, "{word}");
+            assert_eq!(parse_key(word), press, "{word}");
         }
     }
 }

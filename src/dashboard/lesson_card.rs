@@ -1,4 +1,4 @@
-//! The model of what the guided path adds to a screen: where the learner is, and a step's text.
+//! The view model of the guided path: the learner's position and the current step's text.
 
 use super::page_model::Text;
 
@@ -6,69 +6,69 @@ use super::page_model::Text;
 #[derive(Clone, Debug)]
 #[non_exhaustive]
 pub struct LessonCard {
-    /// `Chapter 3`.
+    /// The chapter label, such as `Chapter 3`.
     pub chapter: String,
     /// The chapter's title.
     pub title: String,
     /// The kinds of steps that the chapter has; the current one is marked.
     pub parts: Vec<(String, bool)>,
-    /// The step among all: `4/31`.
+    /// The step number and total, such as `4/31`.
     pub count: String,
-    /// Where the text stands.
-    pub place: Place,
-    /// What the text below a run is about.
+    /// Where the text is shown.
+    pub place: CardPlacement,
+    /// The heading of the text below a run.
     pub heading: Text,
-    /// The page among all, if the text has several.
+    /// The page number and total, if the text has several pages.
     pub page: String,
     /// The visible rows of the text.
-    pub rows: Vec<Row>,
+    pub rows: Vec<LessonRow>,
 }
 
-/// Where a step's text stands.
+/// Where a step's text is shown.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
-pub enum Place {
-    /// It has the whole screen.
+pub enum CardPlacement {
+    /// Full screen.
     Page,
     /// Below a run.
     Below,
-    /// There is none: an exercise or the kubectl prompt has the screen.
+    /// Hidden, because an exercise or the kubectl prompt fills the screen.
     Nowhere,
 }
 
 /// A row of a step's text.
 #[derive(Clone, Debug, Default)]
 #[non_exhaustive]
-pub struct Row {
-    /// What it says.
+pub struct LessonRow {
+    /// The text of the row.
     pub text: Text,
-    /// It continues the paragraph of the row above.
+    /// Whether the row continues the paragraph above.
     pub continues: bool,
-    /// It belongs to the option that the learner stands on.
+    /// Whether the row belongs to the selected option.
     pub is_chosen: bool,
 }
 
 /// A paragraph before it is laid out.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Paragraph {
-    /// What stands before it; further rows are indented as far.
+    /// A prefix such as a bullet. Continuation rows are indented by its width.
     pub(super) lead: Text,
     pub(super) text: Text,
-    /// No empty row stands above it, and no page begins with it if that can be avoided.
+    /// Omits the blank row above the paragraph and avoids a page break before it.
     pub(super) is_joined: bool,
-    /// No page ends with it if that can be avoided.
-    pub(super) introduces: bool,
-    /// It may use the right margin.
+    /// Avoids a page break after the paragraph.
+    pub(super) keep_with_next: bool,
+    /// Code may extend into the right margin.
     pub(super) is_code: bool,
     pub(super) is_chosen: bool,
 }
 
 impl Paragraph {
-    pub(super) fn of(text: Text) -> Paragraph {
+    pub(super) fn new(text: Text) -> Paragraph {
         Paragraph { text, ..Paragraph::default() }
     }
 
-    /// The same, directly below the paragraph before.
+    /// Attaches the paragraph to the previous one.
     pub(super) fn joined(self) -> Paragraph {
         Paragraph { is_joined: true, ..self }
     }
@@ -78,12 +78,12 @@ impl LessonCard {
     /// The visible text in whole paragraphs.
     #[must_use]
     pub fn paragraphs(&self) -> Vec<String> {
-        let whole = |rows: &[Row]| {
+        let join_rows = |rows: &[LessonRow]| {
             let mut parts = rows.iter().map(|row| row.text.letters());
             let first = parts.next().unwrap_or_default();
-            parts.fold(first, |all, part| format!("{all} {}", part.trim()))
+            parts.fold(first, |joined, part| format!("{joined} {}", part.trim()))
         };
-        let all = self.rows.chunk_by(|_, next| next.continues).map(whole);
-        all.filter(|text| !text.trim().is_empty()).collect()
+        let texts = self.rows.chunk_by(|_, next| next.continues).map(join_rows);
+        texts.filter(|text| !text.trim().is_empty()).collect()
     }
 }

@@ -11,179 +11,184 @@ use crate::texts::dashboard::general::Say;
 use crate::texts::dashboard::guided_path::Path;
 use crate::texts::{Lang, fold};
 
-use super::effective_keymap::Words;
-use super::page_model::{Block, Page, Passage, Role, Target, Text};
+use super::effective_keymap::MessageFormatter;
+use super::page_model::{Block, Page, PassageView, Role, Target, Text};
 
-/// Moments of two runs that lie closer together are the same for a chapter, which rounds to seconds.
-const ALIKE: Span = Span::millis(100);
+#[doc(hidden)]
+pub use crate::aliases::lesson_panel::*;
 
-/// The characters of a title that fit on the panel.
-const TITLE_MAX: usize = 26;
+/// Times in two runs that differ by less count as equal, since chapters round to seconds.
+const TIME_TOLERANCE: Span = Span::millis(100);
 
-/// A chapter that is read beside a run.
+const MAX_TITLE_CHARS: usize = 26;
+
+/// The inputs for showing a chapter beside a run.
 #[derive(Clone, Copy, Debug)]
-pub struct Reading<'r> {
-    /// The chapter.
+pub struct LessonPanel<'r> {
+    /// The chapter to show.
     pub lesson: &'r Chapter,
     /// The short name of the scenario that is played.
     pub scenario: &'r str,
-    /// Its bookmarks, as the plan has them.
+    /// The bookmarks in the scenario's plan.
     pub bookmarks: &'r [Bookmark],
-    /// The marks of the run that is seen.
+    /// The marks of the current run.
     pub marks: &'r [Mark],
     /// On a branch, the marks of the run that the chapter was written for.
     pub original: Option<&'r [Mark]>,
-    /// Where the reader stands.
+    /// The time of the cursor.
     pub now: SimTime,
-    /// The furthest moment that the reader has seen.
+    /// The latest time that the user has seen.
     pub reached: SimTime,
-    /// An exercise asks what the chapter tells of another run.
+    /// Whether to hide passages about other runs, because an exercise asks about them.
     pub secret: bool,
-    /// What the reader predicted, by the bookmark.
+    /// The user's predictions, by bookmark name.
     pub bets: &'r OrderedMap<String, Span>,
-    /// The reader's words.
-    pub words: Words<'r>,
+    /// The message formatter.
+    pub words: MessageFormatter<'r>,
 }
 
-/// What the reader is asked before it happens.
+/// Asks the user to predict the time between two bookmarks.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Question {
-    /// The last bookmark that the chapter spoke of.
+pub struct PredictionPrompt {
+    /// The last bookmark that the chapter has covered.
     pub since: String,
-    /// The one that comes next.
+    /// The bookmark to predict.
     pub name: String,
 }
 
-impl Question {
-    /// In a sentence.
+impl PredictionPrompt {
+    /// Formats the question.
     #[must_use]
     pub fn text(&self, lang: Lang) -> String {
         let args = [("since", self.since.as_str()), ("name", self.name.as_str())];
         Say::BetHow.fill(lang, &args)
     }
 
-    /// Takes out the sentences that name the awaited moment together with a figure.
-    fn withhold_answer(&self, block: &mut ProseBlock) {
+    /// Removes sentences that contain both the bookmark's name and a number.
+    fn redact_answer(&self, block: &mut ProseBlock) {
         let ProseBlock::Text(text) = block else { return };
         let name = fold(&self.name);
-        let answers =
-            |own: &str| own.contains(|it: char| it.is_ascii_digit()) && fold(own).contains(&name);
+        let answers = |sentence: &str| {
+            sentence.contains(|ch: char| ch.is_ascii_digit()) && fold(sentence).contains(&name)
+        };
         if answers(text) {
-            *text = sentences(text).filter(|own| !answers(own)).collect::<Vec<_>>().join(" ");
+            *text =
+                sentences(text).filter(|sentence| !answers(sentence)).collect::<Vec<_>>().join(" ");
         }
     }
 }
 
-impl<'r> Reading<'r> {
-    /// The name of the passage's bookmark, if it speaks of this scenario.
-    fn own(&self, told: &'r Told) -> Option<&'r str> {
-        let moment = told.moment.as_ref().filter(|moment| moment.scenario == self.scenario)?;
-        // A chapter names it in Turkish; the plan has it in the reader's language.
-        let known = self.bookmarks.iter().find(|known| known.is_called(&moment.bookmark));
-        Some(known.map_or(&moment.bookmark, |known| &known.name.value))
+impl<'r> LessonPanel<'r> {
+    /// The name of the passage's bookmark, if the passage is about this scenario.
+    fn passage_bookmark(&self, passage: &'r Told) -> Option<&'r str> {
+        let moment = passage.moment.as_ref().filter(|moment| moment.scenario == self.scenario)?;
+        // Chapters use the Turkish name, while the plan has the name in the user's language.
+        let bookmark = self.bookmarks.iter().find(|bookmark| bookmark.is_called(&moment.bookmark));
+        Some(bookmark.map_or(&moment.bookmark, |bookmark| &bookmark.name.value))
     }
 
-    fn at(&self, bookmark: &str) -> Option<SimTime> {
-        moment_of(self.marks, bookmark)
+    fn bookmark_time(&self, bookmark: &str) -> Option<SimTime> {
+        mark_time(self.marks, bookmark)
     }
 
     /// Whether the chapter has passages about this scenario.
-    fn is_tied(&self) -> bool {
-        self.lesson.passages.iter().any(|told| self.own(told).is_some())
+    fn covers_scenario(&self) -> bool {
+        self.lesson.passages.iter().any(|passage| self.passage_bookmark(passage).is_some())
     }
 
-    /// How many passages may be read: those behind a moment that the reader has not seen would tell
-    /// what is still to be guessed.
-    fn open(&self) -> usize {
-        let all = &self.lesson.passages;
-        let strange = self.secret && !self.is_tied();
-        let ahead = |told: &Told| match self.own(told) {
-            Some(name) => self.at(name).is_none_or(|at| at > self.reached),
-            None => strange && told.moment.is_some(),
+    /// Passages about times that the user has not reached are hidden, because they would reveal answers.
+    fn visible_passage_count(&self) -> usize {
+        let passages = &self.lesson.passages;
+        let hides_other_runs = self.secret && !self.covers_scenario();
+        let ahead = |passage: &Told| match self.passage_bookmark(passage) {
+            Some(name) => self.bookmark_time(name).is_none_or(|at| at > self.reached),
+            None => hides_other_runs && passage.moment.is_some(),
         };
-        all.iter().position(ahead).unwrap_or(all.len())
+        passages.iter().position(ahead).unwrap_or(passages.len())
     }
 
-    /// What is to be predicted now: how long it takes until the next bookmark whose moment nobody
-    /// planned.
+    /// The pending prediction, if the next bookmark is conditional and has not been predicted yet.
     #[must_use]
-    pub fn question(&self) -> Option<Question> {
-        let (read, ahead) = self.lesson.passages.split_at(self.open());
-        let name = self.own(ahead.first()?)?;
-        let since = read.iter().rev().find_map(|told| self.own(told))?;
-        let of = |bookmark: &&Bookmark| bookmark.name.value == name;
-        let unplanned = self.bookmarks.iter().find(of)?.first.is_some();
+    pub fn question(&self) -> Option<PredictionPrompt> {
+        let (read, ahead) = self.lesson.passages.split_at(self.visible_passage_count());
+        let name = self.passage_bookmark(ahead.first()?)?;
+        let since = read.iter().rev().find_map(|passage| self.passage_bookmark(passage))?;
+        let is_named = |bookmark: &&Bookmark| bookmark.name.value == name;
+        let unplanned = self.bookmarks.iter().find(is_named)?.first.is_some();
         let open = unplanned && !self.bets.contains_key(name);
-        open.then(|| Question { since: since.to_owned(), name: name.to_owned() })
+        open.then(|| PredictionPrompt { since: since.to_owned(), name: name.to_owned() })
     }
 
-    /// The passage that speaks of the moment.
-    fn here(&self) -> Option<usize> {
+    /// The index of the passage for the cursor's time.
+    fn current_passage(&self) -> Option<usize> {
         let passages = self.lesson.passages.iter().enumerate();
-        let reached = passages.filter_map(|(place, told)| {
-            let at = self.at(self.own(told)?).filter(|at| *at <= self.now)?;
-            Some((at, place))
+        let reached = passages.filter_map(|(index, passage)| {
+            let at =
+                self.bookmark_time(self.passage_bookmark(passage)?).filter(|at| *at <= self.now)?;
+            Some((at, index))
         });
-        reached.max().map(|(_, place)| place)
+        reached.max().map(|(_, index)| index)
     }
 
-    /// How the passage of the moment begins, for where there is no room for all of it.
+    /// The first sentences of the current passage, for narrow screens.
     #[must_use]
     pub fn in_short(&self) -> Option<String> {
         const SENTENCES: usize = 2;
-        let told = self.lesson.passages.get(self.here()?)?;
-        let first = told
+        let passage = self.lesson.passages.get(self.current_passage()?)?;
+        let first = passage
             .blocks
             .iter()
             .find_map(|block| if let ProseBlock::Text(text) = block { Some(text) } else { None })?;
         Some(sentences(first).take(SENTENCES).collect::<Vec<_>>().join(" "))
     }
 
-    /// The page.
+    /// Builds the panel's page.
     #[must_use]
     pub fn page(&self) -> Page {
         let lang = self.words.lang;
-        // Before the first moment the lesson speaks of, its opening is where the reader is.
-        let here = self.here().unwrap_or(0);
-        let open = self.open();
-        let told = self.lesson.passages.iter().take(open).enumerate();
-        let mut passages: Vec<Passage> =
-            told.map(|(place, told)| self.passage(told, place == here)).collect();
-        // The heading of what is still hidden may be the answer to what was just asked.
+        // Before the first bookmark, the introduction is the current passage.
+        let current = self.current_passage().unwrap_or(0);
+        let open = self.visible_passage_count();
+        let visible = self.lesson.passages.iter().take(open).enumerate();
+        let mut passages: Vec<PassageView> = visible
+            .map(|(index, passage)| self.render_passage(passage, index == current))
+            .collect();
+        // The heading of the next, hidden passage could reveal the answer.
         if let Some(last) = passages.last_mut().filter(|_| open < self.lesson.passages.len()) {
-            last.lines.pop_if(|line| line.0.iter().all(|piece| piece.role == Role::Title));
+            last.lines.pop_if(|line| line.0.iter().all(|span| span.role == Role::Title));
         }
-        let plain = |key: Say| Passage {
+        let plain = |key: Say| PassageView {
             lines: vec![Text::new(Role::Accent, self.words.text(key))],
-            ..Passage::default()
+            ..PassageView::default()
         };
         if let Some(question) = self.question() {
             let name = format!("bet/{}", question.name);
-            let how = Text::new(Role::Faint, self.words.text(Say::BetKeys));
-            passages.push(Passage {
+            let help = Text::new(Role::Faint, self.words.text(Say::BetKeys));
+            passages.push(PassageView {
                 target: Some(Target::Named(name)),
                 at: Say::BetHead.text(lang).to_owned(),
                 now: false,
-                lines: vec![Text::new(Role::Strong, question.text(lang)), how],
+                lines: vec![Text::new(Role::Strong, question.text(lang)), help],
             });
         } else if open < self.lesson.passages.len() {
-            let say = match self.here() {
-                _ if !self.is_tied() => Say::LessonAfter,
+            let message = match self.current_passage() {
+                _ if !self.covers_scenario() => Say::LessonAfter,
                 Some(_) => Say::LessonGoesOn,
                 None => Say::LessonBegins,
             };
-            passages.push(plain(say));
+            passages.push(plain(message));
         }
         // A narrow panel would cut the whole title, so the text begins with it.
-        let whole = self.lesson.head.name(lang);
-        let short = whole.split(':').next().filter(|short| short.chars().count() <= TITLE_MAX);
+        let full_title = self.lesson.head.name(lang);
+        let short =
+            full_title.split(':').next().filter(|short| short.chars().count() <= MAX_TITLE_CHARS);
         let mut opening = Vec::new();
-        opening.extend((short != Some(whole)).then(|| Text::new(Role::Title, whole)));
-        if self.here().is_none() && self.is_tied() {
-            // However long the opening is: one key begins.
+        opening.extend((short != Some(full_title)).then(|| Text::new(Role::Title, full_title)));
+        if self.current_passage().is_none() && self.covers_scenario() {
+            // Put the start hint first, so that a long introduction does not hide it.
             opening.push(Text::new(Role::Accent, self.words.text(Say::LessonBegins)));
         }
-        if source(&self.lesson.head.id, lang).is_some_and(|(.., written)| written != lang) {
+        if source(&self.lesson.head.id, lang).is_some_and(|(.., source_lang)| source_lang != lang) {
             opening.push(Text::new(Role::Warning, Path::Untranslated.text(lang)));
         }
         if let Some(first) = passages.first_mut() {
@@ -193,41 +198,45 @@ impl<'r> Reading<'r> {
         Page { title, blocks: vec![Block::Passages(passages)] }
     }
 
-    fn passage(&self, told: &Told, now: bool) -> Passage {
+    fn render_passage(&self, passage: &Told, now: bool) -> PassageView {
         let lang = self.words.lang;
-        let own = self.own(told);
-        let at = own.and_then(|name| self.at(name));
-        let (target, label) = moment(told, own, at, lang);
-        // Commands that open what is open already are of no use here.
-        let is_said =
-            |block: &&ProseBlock| !matches!(block, ProseBlock::Code(_)) || !self.is_tied();
-        // The title stands on the panel.
+        let bookmark = self.passage_bookmark(passage);
+        let at = bookmark.and_then(|name| self.bookmark_time(name));
+        let (target, label) = passage_target_and_label(passage, bookmark, at, lang);
+        // Omit the commands for opening the scenario, which is already open.
+        let is_shown =
+            |block: &&ProseBlock| !matches!(block, ProseBlock::Code(_)) || !self.covers_scenario();
+        // The panel already shows the title.
         let title = &self.lesson.head.title;
-        let is_title =
-            |block: &ProseBlock| matches!(block, ProseBlock::Heading(_, it) if it == title);
-        let told = told.blocks.iter().filter(is_said).filter(|block| !is_title(block));
-        let mut blocks: Vec<ProseBlock> = told.cloned().collect();
+        let is_title = |block: &ProseBlock| matches!(block, ProseBlock::Heading(_, heading) if heading == title);
+        let visible = passage.blocks.iter().filter(is_shown).filter(|block| !is_title(block));
+        let mut blocks: Vec<ProseBlock> = visible.cloned().collect();
         if let Some(question) = self.question() {
-            blocks.iter_mut().for_each(|block| question.withhold_answer(block));
+            blocks.iter_mut().for_each(|block| question.redact_answer(block));
         }
-        let name = own.unwrap_or_default();
+        let name = bookmark.unwrap_or_default();
         let mut lines = match self.original {
-            Some(original) if own.is_some() => self.on_branch(name, original, blocks),
+            Some(original) if bookmark.is_some() => self.passage_on_branch(name, original, blocks),
             Some(_) | None => paragraphs(&blocks, self.words),
         };
         if self.bets.contains_key(name)
-            && let Some(came) = self.came_of(name)
+            && let Some(elapsed) = self.describe_elapsed(name)
         {
-            lines.insert(0, Text::new(Role::Strong, came));
+            lines.insert(0, Text::new(Role::Strong, elapsed));
         }
-        Passage { target, at: label, now, lines }
+        PassageView { target, at: label, now, lines }
     }
 
-    /// A passage on a branch: the branch's own times beside those of the original run, and what the chapter
-    /// says without times. A moment that nobody planned and that came as before keeps its first paragraph.
-    fn on_branch(&self, name: &str, original: &[Mark], mut blocks: Vec<ProseBlock>) -> Vec<Text> {
+    /// Shows the branch's times next to the original run's, and only the paragraphs that mention no times. A
+    /// conditional bookmark whose time is unchanged keeps its first paragraph.
+    fn passage_on_branch(
+        &self,
+        name: &str,
+        original: &[Mark],
+        mut blocks: Vec<ProseBlock>,
+    ) -> Vec<Text> {
         let lang = self.words.lang;
-        let (at, then) = (self.at(name), moment_of(original, name));
+        let (at, then) = (self.bookmark_time(name), mark_time(original, name));
         let mut lines = Vec::new();
         if let Some((then, at)) = then.zip(at) {
             let args = [
@@ -235,65 +244,74 @@ impl<'r> Reading<'r> {
                 ("at", number_format::moment(lang, at)),
             ];
             lines.push(Text::new(Role::Strong, Say::BranchMoment.fill(lang, &args)));
-            let before = Reading { marks: original, ..*self }.since(name, then);
-            if let Some(((since, came), (_, took))) = self.since(name, at).zip(before) {
-                let [came, took] = [came, took].map(|own| number_format::span(lang, own));
-                let args = [("since", since), ("came", &came), ("took", &took)];
+            let before =
+                LessonPanel { marks: original, ..*self }.time_since_previous_bookmark(name, then);
+            if let Some(((since, elapsed), (_, took))) =
+                self.time_since_previous_bookmark(name, at).zip(before)
+            {
+                let [elapsed, took] = [elapsed, took].map(|span| number_format::span(lang, span));
+                let args = [("since", since), ("came", &elapsed), ("took", &took)];
                 lines.push(Text::plain(Say::BranchTook.fill(lang, &args)));
             }
         }
-        let bookmark = self.bookmarks.iter().find(|own| own.name.value == name);
-        let came_alike =
-            then.zip(at).is_some_and(|(then, at)| then.max(at).since(then.min(at)) < ALIKE);
-        let holds = came_alike && bookmark.is_some_and(|own| own.first.is_some());
-        if let Some(own) = bookmark.filter(|own| !holds && !own.note.is_empty()) {
-            lines.push(Text::plain(own.note.as_str()));
+        let bookmark = self.bookmarks.iter().find(|bookmark| bookmark.name.value == name);
+        let is_same_time = then
+            .zip(at)
+            .is_some_and(|(then, at)| then.max(at).since(then.min(at)) < TIME_TOLERANCE);
+        let still_applies =
+            is_same_time && bookmark.is_some_and(|bookmark| bookmark.first.is_some());
+        if let Some(bookmark) =
+            bookmark.filter(|bookmark| !still_applies && !bookmark.note.is_empty())
+        {
+            lines.push(Text::plain(bookmark.note.as_str()));
         }
-        let later = blocks.split_off(usize::from(holds).min(blocks.len()));
-        blocks.extend(timeless(later));
+        let later = blocks.split_off(usize::from(still_applies).min(blocks.len()));
+        blocks.extend(without_timed_paragraphs(later));
         lines.extend(paragraphs(&blocks, self.words));
         lines
     }
 
-    /// How long it took until the passage of the moment, where that was to be predicted.
+    /// Describes how long it took to reach the current passage's bookmark, if it is conditional.
     #[must_use]
     pub fn came(&self) -> Option<String> {
-        let name = self.own(self.lesson.passages.get(self.here()?)?)?;
+        let name = self.passage_bookmark(self.lesson.passages.get(self.current_passage()?)?)?;
         let unplanned = self.bookmarks.iter().find(|bookmark| bookmark.name.value == name)?;
         unplanned.first.as_ref()?;
-        self.came_of(name)
+        self.describe_elapsed(name)
     }
 
-    /// How long it took until a bookmark, beside what the reader predicted.
-    fn came_of(&self, name: &str) -> Option<String> {
-        let (lang, at) = (self.words.lang, self.at(name)?);
-        let (since, span) = self.since(name, at)?;
-        let came = number_format::span(lang, span);
+    /// Describes how long it took to reach a bookmark, along with the user's prediction.
+    fn describe_elapsed(&self, name: &str) -> Option<String> {
+        let (lang, at) = (self.words.lang, self.bookmark_time(name)?);
+        let (since, span) = self.time_since_previous_bookmark(name, at)?;
+        let elapsed = number_format::span(lang, span);
         Some(match self.bets.get(name) {
-            Some(bet) => {
-                let args = [("bet", number_format::short(lang, *bet)), ("came", came)];
+            Some(prediction) => {
+                let args = [("bet", number_format::short(lang, *prediction)), ("came", elapsed)];
                 Say::BetCame.fill(lang, &args)
             }
             None => {
-                let args = [("since", since.to_owned()), ("name", name.to_owned()), ("came", came)];
+                let args =
+                    [("since", since.to_owned()), ("name", name.to_owned()), ("came", elapsed)];
                 Say::Took.fill(lang, &args)
             }
         })
     }
 
-    /// The bookmark that the chapter told before, and how long after it this one came.
-    fn since(&self, name: &str, at: SimTime) -> Option<(&'r str, Span)> {
-        let own = self.lesson.passages.iter().filter_map(|told| self.own(told));
-        let before = own.take_while(|own| *own != name).last()?;
-        Some((before, at.since(self.at(before)?.min(at))))
+    /// Returns the chapter's previous bookmark and the time since it.
+    fn time_since_previous_bookmark(&self, name: &str, at: SimTime) -> Option<(&'r str, Span)> {
+        let names =
+            self.lesson.passages.iter().filter_map(|passage| self.passage_bookmark(passage));
+        let before = names.take_while(|bookmark| *bookmark != name).last()?;
+        Some((before, at.since(self.bookmark_time(before)?.min(at))))
     }
 }
 
-fn moment_of(marks: &[Mark], name: &str) -> Option<SimTime> {
+fn mark_time(marks: &[Mark], name: &str) -> Option<SimTime> {
     marks.iter().find(|mark| mark.name == name).map(|mark| mark.at)
 }
 
-/// A text sentence by sentence; `60.` ends none.
+/// Splits text into sentences. An ordinal such as `60.` does not end a sentence.
 pub(super) fn sentences(text: &str) -> impl Iterator<Item = &str> {
     let mut rest = text;
     std::iter::from_fn(move || {
@@ -301,31 +319,32 @@ pub(super) fn sentences(text: &str) -> impl Iterator<Item = &str> {
         if text.is_empty() {
             return None;
         }
-        let ends = text.match_indices(['.', '!', '?']).find(|(place, sign)| {
-            let behind = &text[place + sign.len()..];
-            let number = text[..*place].ends_with(|letter: char| letter.is_ascii_digit());
-            let capital = behind.trim_start().starts_with(|letter: char| !letter.is_lowercase());
-            (behind.is_empty() || behind.starts_with(char::is_whitespace)) && capital && !number
+        let ends = text.match_indices(['.', '!', '?']).find(|(index, sign)| {
+            let after = &text[index + sign.len()..];
+            let number = text[..*index].ends_with(|ch: char| ch.is_ascii_digit());
+            let capital = after.trim_start().starts_with(|ch: char| !ch.is_lowercase());
+            (after.is_empty() || after.starts_with(char::is_whitespace)) && capital && !number
         });
-        let end = ends.map_or(text.len(), |(place, sign)| place + sign.len());
+        let end = ends.map_or(text.len(), |(index, sign)| index + sign.len());
         rest = &text[end..];
         Some(&text[..end])
     })
 }
 
-/// The blocks without the paragraphs that tell times or counts of another run; what single sentences
-/// leave behind makes no sense.
-fn timeless(blocks: Vec<ProseBlock>) -> Vec<ProseBlock> {
-    let lasts = |sentence: &&str| {
+/// Drops paragraphs that mention times or counts, which apply to another run. Dropping single sentences would
+/// leave incoherent text.
+fn without_timed_paragraphs(blocks: Vec<ProseBlock>) -> Vec<ProseBlock> {
+    let is_untimed = |sentence: &&str| {
         let folded = fold(sentence);
         let timed =
             ["saniye", "dakika", "second", "minute"].iter().any(|word| folded.contains(word));
-        !timed && !sentence.contains(|letter: char| letter.is_ascii_digit())
+        !timed && !sentence.contains(|ch: char| ch.is_ascii_digit())
     };
-    let kept = |text: &str| if lasts(&text) { text.to_owned() } else { String::new() };
+    let keep_if_untimed =
+        |text: &str| if is_untimed(&text) { text.to_owned() } else { String::new() };
     let blocks = blocks.into_iter().filter_map(|block| match &block {
-        ProseBlock::Text(text) => Some(ProseBlock::Text(kept(text))),
-        ProseBlock::Item(text) => Some(ProseBlock::Item(kept(text))),
+        ProseBlock::Text(text) => Some(ProseBlock::Text(keep_if_untimed(text))),
+        ProseBlock::Item(text) => Some(ProseBlock::Item(keep_if_untimed(text))),
         ProseBlock::Row(_) | ProseBlock::Code(_) => None,
         ProseBlock::Heading(..)
         | ProseBlock::Quote(_)
@@ -336,31 +355,30 @@ fn timeless(blocks: Vec<ProseBlock>) -> Vec<ProseBlock> {
     blocks.filter(|block| !empty(block)).collect()
 }
 
-/// What a passage is tied to, and the words for it.
-fn moment(
-    told: &Told,
-    own: Option<&str>,
+fn passage_target_and_label(
+    passage: &Told,
+    bookmark: Option<&str>,
     at: Option<SimTime>,
     lang: Lang,
 ) -> (Option<Target>, String) {
-    let Some(moment) = &told.moment else { return (None, String::new()) };
-    let Some(own) = own else {
+    let Some(moment) = &passage.moment else { return (None, String::new()) };
+    let Some(bookmark) = bookmark else {
         let name = format!("passage/{}/{}", moment.scenario, moment.bookmark);
         let label = format!("{}: {}", moment.scenario, moment.bookmark);
         return (Some(Target::Named(name)), label);
     };
     match at {
         Some(at) => {
-            let label = format!("{} · {own}", number_format::moment(lang, at));
+            let label = format!("{} · {bookmark}", number_format::moment(lang, at));
             (Some(Target::Moment(at)), label)
         }
-        None => (None, Say::NotReached.fill(lang, &[("name", own)])),
+        None => (None, Say::NotReached.fill(lang, &[("name", bookmark)])),
     }
 }
 
 /// Blocks of text as lines that a renderer wraps.
 #[must_use]
-pub fn paragraphs(blocks: &[ProseBlock], words: Words<'_>) -> Vec<Text> {
+pub fn paragraphs(blocks: &[ProseBlock], words: MessageFormatter<'_>) -> Vec<Text> {
     let mut lines = Vec::new();
     for block in blocks {
         match block {
@@ -387,20 +405,25 @@ pub fn paragraphs(blocks: &[ProseBlock], words: Words<'_>) -> Vec<Text> {
     lines
 }
 
-/// A chapter that begins with another run, for who plays this one: the scenario's own notes open it,
-/// and only the passages about the scenario follow.
+/// For a chapter that starts with another scenario: replaces the introduction with this scenario's notes and
+/// keeps only the passages about it.
 #[must_use]
-pub fn retold(chapter: Chapter, scenario: &str, (title, notes): (&str, &str)) -> Chapter {
-    // More of the notes would tell what is still to be seen.
-    const OPENING: usize = 2;
+pub fn adapt_chapter_to_scenario(
+    chapter: Chapter,
+    scenario: &str,
+    (title, notes): (&str, &str),
+) -> Chapter {
+    // More sentences would reveal the outcome.
+    const OPENING_SENTENCES: usize = 2;
     let text = notes.split_whitespace().collect::<Vec<_>>().join(" ");
     let mut parts = sentences(&text);
-    let opening = parts.by_ref().take(OPENING).collect::<Vec<_>>().join(" ");
+    let opening = parts.by_ref().take(OPENING_SENTENCES).collect::<Vec<_>>().join(" ");
     let rest = parts.collect::<Vec<_>>().join(" ");
-    let own = |told: &Told| told.moment.as_ref().is_some_and(|moment| moment.scenario == scenario);
-    let own = chapter.passages.into_iter().filter(own);
+    let is_relevant =
+        |passage: &Told| passage.moment.as_ref().is_some_and(|moment| moment.scenario == scenario);
+    let relevant = chapter.passages.into_iter().filter(is_relevant);
     let first = Told { moment: None, blocks: vec![ProseBlock::Text(opening)] };
-    let mut passages: Vec<Told> = std::iter::once(first).chain(own).collect();
+    let mut passages: Vec<Told> = std::iter::once(first).chain(relevant).collect();
     if let Some(last) = passages.last_mut().filter(|_| !rest.is_empty()) {
         last.blocks.push(ProseBlock::Text(rest));
     }
@@ -408,10 +431,10 @@ pub fn retold(chapter: Chapter, scenario: &str, (title, notes): (&str, &str)) ->
     Chapter { head: FrontMatter { en: title.clone(), title, ..chapter.head }, passages }
 }
 
-/// What stands in the lesson's place when no chapter speaks of the scenario: its own notes. Only how
-/// it begins, while the rest would tell what is still to be seen.
+/// Shows a scenario's notes when no chapter covers it. Unless `show_all`, shows only the first paragraph, to
+/// avoid revealing the outcome.
 #[must_use]
-pub fn notes_page(title: &str, notes: &str, seen: bool, words: Words<'_>) -> Page {
+pub fn notes_page(title: &str, notes: &str, show_all: bool, words: MessageFormatter<'_>) -> Page {
     let mut lines: Vec<Text> = Vec::new();
     let mut paragraph = String::new();
     for line in notes.lines().map(str::trim).chain([""]) {
@@ -426,7 +449,7 @@ pub fn notes_page(title: &str, notes: &str, seen: bool, words: Words<'_>) -> Pag
     if lines.is_empty() {
         lines.push(Text::new(Role::Faint, words.text(Say::NoNotes)));
     }
-    if !seen && lines.len() > 1 {
+    if !show_all && lines.len() > 1 {
         lines.truncate(1);
         lines.push(Text::new(Role::Accent, words.text(Say::NotesGoOn)));
     }

@@ -1,15 +1,15 @@
 //! The dashboard: shows a run beside its lesson, with playback, rewinding, branching and causal
 //! explanations.
 //!
-//! Every screen begins as a *page*: what is to be said, with meaning and without looks
-//! ([`page_model`]). A view is a pure function from a [`view_context`] (the world at the cursor) to a page,
-//! one file each. The [`app`] holds what a reader did (branches, panels, what is open) and makes a
-//! [`screen_model`] of pages; renderers read the same screen, so all say the same: [`cells`] draws it
-//! for a terminal, [`screen_reader`] and [`plain_text_renderer`] make sentences, [`screen_export`] makes pictures.
+//! Every screen starts as a *page*: semantic content without styling ([`page_model`]). A view, one per file,
+//! is a pure function from a [`view_context`] (the state at the cursor) to a page. The [`app`] holds the
+//! user's state (branches, panels, open items) and builds a [`screen_model`] from pages. All renderers use
+//! that model: [`cells`] draws it for a terminal, [`screen_reader`] and [`plain_text_renderer`] produce
+//! sentences, and [`screen_export`] produces images.
 //!
-//! This module uses no terminal, thread, clock or file: keys come in as [`key_press::Press`], time as
-//! spans, and what is to be written goes out as an effect. So the same dashboard can run in a
-//! terminal, in a test, in a picture of the book, and in a browser.
+//! This module uses no terminal, thread, clock or file. Keys are passed in as [`key_press::KeyPress`], time
+//! as spans, and writes are returned as effects. The same dashboard therefore runs in a terminal, in tests,
+//! for the book's figures and in a browser.
 //!
 //! | file | what lives there |
 //! |---|---|

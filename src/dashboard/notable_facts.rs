@@ -6,47 +6,50 @@ use crate::narration::fact_sentence::one_sentence;
 use crate::observe::{FactFields, FactId, Observation, tell};
 use crate::texts::Lang;
 
-/// Facts before the first one that is looked at which may belong to the same streak.
-const CONTEXT: u32 = 400;
-/// Losses with less than this between them are one streak.
-const STREAK: Span = Span::secs(10);
+#[doc(hidden)]
+pub use crate::aliases::notable_facts::*;
 
-/// The facts of `from..to` that matter. Of a streak of lost requests that is the first.
+/// How many earlier facts are scanned to detect a streak in progress.
+const LOOKBACK_FACTS: u32 = 400;
+/// Losses closer together than this form one streak.
+const MAX_STREAK_GAP: Span = Span::secs(10);
+
+/// Returns the notable facts in `from..to`. Only the first of a streak of lost requests is included.
 #[must_use]
-pub fn interesting(seen: &Observation, from: u32, to: u32) -> Vec<FactId> {
+pub fn notable_facts(observation: &Observation, from: u32, to: u32) -> Vec<FactId> {
     let mut lost: OrderedMap<String, SimTime> = OrderedMap::new();
-    let mut found = Vec::new();
-    for id in (from.saturating_sub(CONTEXT)..to).map(FactId) {
-        let Some(fact) = seen.facts.get(id) else { continue };
-        let told = tell(fact, &seen.directory);
-        let in_streak = told.iter().any(|one| {
-            if one.what != "request.lost" {
+    let mut notable = Vec::new();
+    for id in (from.saturating_sub(LOOKBACK_FACTS)..to).map(FactId) {
+        let Some(fact) = observation.facts.get(id) else { continue };
+        let entries = tell(fact, &observation.directory);
+        let in_streak = entries.iter().any(|entry| {
+            if entry.what != "request.lost" {
                 return false;
             }
-            let client = one.field("client").unwrap_or_default().to_owned();
+            let client = entry.field("client").unwrap_or_default().to_owned();
             let before = lost.insert(client, fact.at);
-            before.is_some_and(|before| fact.at.since(before) < STREAK)
+            before.is_some_and(|before| fact.at.since(before) < MAX_STREAK_GAP)
         });
-        if id.0 >= from && !in_streak && matters(&told) {
-            found.push(id);
+        if id.0 >= from && !in_streak && is_notable(&entries) {
+            notable.push(id);
         }
     }
-    found
+    notable
 }
 
-/// Whether its sentence would be `2 → 2`: something changed beside the number that it reports.
-pub fn is_unchanged(told: &FactFields) -> bool {
-    told.field("from").is_some_and(|from| told.field("to") == Some(from))
+/// Whether the fact would read like `2 → 2`, because only an unreported field changed.
+pub fn is_unchanged(fields: &FactFields) -> bool {
+    fields.field("from").is_some_and(|from| fields.field("to") == Some(from))
 }
 
-/// Whether what a fact says matters.
+/// Whether a fact is important enough to show.
 #[must_use]
-pub fn matters(told: &[FactFields]) -> bool {
-    told.iter().any(|one| {
-        let (tone, _) = one_sentence(one, Lang::En);
+pub fn is_notable(entries: &[FactFields]) -> bool {
+    entries.iter().any(|entry| {
+        let (tone, _) = one_sentence(entry, Lang::En);
         match tone {
             Tone::Warning | Tone::Bad | Tone::Act | Tone::Mark | Tone::Lead => true,
-            Tone::Good => one.what.starts_with("node.") || one.what.starts_with("process."),
+            Tone::Good => entry.what.starts_with("node.") || entry.what.starts_with("process."),
             Tone::Neutral | Tone::Faint => false,
         }
     })

@@ -1,7 +1,7 @@
 //! The page model: the semantic content of a screen, independent of presentation.
 //!
-//! A view builds a [`Page`]; renderers turn it into cells or sentences. So nothing here knows a
-//! colour, a width or a border, and whatever is shown can also be spoken.
+//! A view builds a [`Page`], and renderers turn it into cells or sentences. A page has no colours, widths or
+//! borders, so everything on it also works with a screen reader.
 
 use crate::api::{Kind, ObjectKey};
 use crate::kernel::{EventId, SimTime, Slot};
@@ -10,10 +10,13 @@ use crate::observe::FactId;
 use super::flow_diagram_model::Diagram;
 use super::picture::Picture;
 
-/// What a piece of text means; a theme gives each role its looks.
+#[doc(hidden)]
+pub use crate::aliases::page_model::*;
+
+/// The semantic role of a piece of text. A theme maps each role to a style.
 ///
-/// State is never told by colour alone: whoever uses a state role writes its sign ([`Role::sign`])
-/// and its word, too.
+/// State is never conveyed by colour alone: text with a state role must include its icon ([`Role::sign`]) and
+/// a label.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Role {
     /// Ordinary text.
@@ -27,40 +30,40 @@ pub enum Role {
     Title,
     /// A key to press.
     Key,
-    /// A number or name to notice.
+    /// A highlighted number or name.
     Accent,
-    /// Works: ●
+    /// Healthy: ●
     Good,
-    /// Waits: ○
+    /// Waiting: ○
     Waiting,
-    /// Starts or stops: ◐
+    /// Starting or stopping: ◐
     Starting,
     /// Broken: ✖
     Bad,
-    /// Take care: ▲
+    /// Warning: ▲
     Warning,
-    /// Leads: ★
+    /// Leader: ★
     Leader,
-    /// Wants to lead: ◆
+    /// Candidate: ◆
     Candidate,
-    /// Follows: ·
+    /// Follower: ·
     Follower,
-    /// Nobody knows: ?
+    /// Unknown: ?
     Unknown,
-    /// A person did this: ❯
+    /// A user action: ❯
     Act,
     /// A bookmark: ◆
     Mark,
-    /// New in a comparison: +
+    /// Added in a comparison: +
     Added,
-    /// Gone in a comparison: −
+    /// Removed in a comparison: −
     Removed,
-    /// Different in a comparison: ~
+    /// Changed in a comparison: ≠
     Changed,
 }
 
 impl Role {
-    /// The sign that goes with a state, when the role is one.
+    /// The icon of a state role, or `None` for other roles.
     #[must_use]
     pub fn sign(self, ascii: bool) -> Option<&'static str> {
         let (sign, plain) = match self {
@@ -86,18 +89,18 @@ impl Role {
     }
 }
 
-/// A piece of text with one meaning.
+/// A run of text with a single role.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Piece {
+pub struct TextSegment {
     /// The text; no line breaks.
     pub text: String,
-    /// What it means.
+    /// The role that determines the style.
     pub role: Role,
 }
 
 /// One line of text.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Text(pub Vec<Piece>);
+pub struct Text(pub Vec<TextSegment>);
 
 impl Text {
     /// Ordinary text.
@@ -109,31 +112,31 @@ impl Text {
     /// Text of one role.
     #[must_use]
     pub fn new(role: Role, text: impl Into<String>) -> Self {
-        Text(vec![Piece { text: text.into(), role }])
+        Text(vec![TextSegment { text: text.into(), role }])
     }
 
-    /// A state: its sign, then its word.
+    /// A state's icon followed by its label.
     #[must_use]
     pub fn state(role: Role, word: impl AsRef<str>, ascii: bool) -> Self {
         let sign = role.sign(ascii).unwrap_or_default();
         Text::new(role, format!("{sign} {}", word.as_ref()))
     }
 
-    /// This line, with another piece behind it.
+    /// Appends a segment.
     #[must_use]
     pub fn and(mut self, role: Role, text: impl Into<String>) -> Self {
-        self.0.push(Piece { text: text.into(), role });
+        self.0.push(TextSegment { text: text.into(), role });
         self
     }
 
-    /// The letters without their roles.
+    /// The text without styling.
     #[must_use]
     pub fn letters(&self) -> String {
-        self.0.iter().map(|piece| piece.text.as_str()).collect()
+        self.0.iter().map(|segment| segment.text.as_str()).collect()
     }
 }
 
-/// What a line of a page stands for: what Enter opens, `w` explains and `m` acts upon.
+/// The item that a line refers to. Enter opens it, `w` explains it and `m` lists its actions.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Target {
     /// An API object.
@@ -144,20 +147,20 @@ pub enum Target {
     Process(Slot),
     /// A delivered or lost message.
     Message(EventId),
-    /// A call to the API server, by the event in which it arrived.
+    /// A call to the API server, identified by its arrival event.
     Call(EventId),
-    /// A moment.
+    /// A point in simulated time.
     Moment(SimTime),
-    /// A line without an address of its own, by its name in its view.
+    /// An item identified only by a view-specific name.
     Named(String),
 }
 
-/// A whole screen's say.
+/// The content of one panel.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Page {
-    /// What this is about, next to the view's name.
+    /// The title, shown next to the view's name.
     pub title: Text,
-    /// From top to bottom.
+    /// The content, from top to bottom.
     pub blocks: Vec<Block>,
 }
 
@@ -166,50 +169,50 @@ pub struct Page {
 pub enum Block {
     /// A heading within the page.
     Heading(Text),
-    /// Running text, one entry a paragraph; a renderer wraps it.
+    /// Paragraphs, which the renderer wraps.
     Prose(Vec<Text>),
     /// Names and values.
     Pairs(Vec<(String, Text)>),
     /// Rows with columns.
     Table(Table),
     /// Machines as boxes with bars and cells.
-    Map(Map),
+    Map(MachineMap),
     /// The cluster or an election as a picture; it fills its panel.
     Picture(Picture),
-    /// A sentence and a way with stations, above the lines of a page.
+    /// A flow diagram with a caption, above the other lines of a page.
     Diagram(Diagram),
     /// Lanes with arrows between them, time from top to bottom.
     Lanes(Lanes),
     /// Quantities over time.
-    Series(Vec<Series>),
-    /// Reasons, the latest first, each a step further back.
-    Chain(Vec<Link>),
-    /// A lesson's text, tied to moments.
-    Passages(Vec<Passage>),
+    Series(Vec<Sparkline>),
+    /// A causal chain, from the effect back to its causes.
+    Chain(Vec<ChainLink>),
+    /// A lesson's text, linked to times in the run.
+    Passages(Vec<PassageView>),
 }
 
-/// Some paragraphs of a lesson, with the moment they speak of.
+/// The paragraphs of a lesson that describe one time in the run.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Passage {
-    /// The moment; none for text that speaks of no moment.
+pub struct PassageView {
+    /// The time that the passage describes, if any.
     pub target: Option<Target>,
-    /// The moment in words: `60,000 s · çökme`.
+    /// The label of that time, such as `60,000 s · çökme`.
     pub at: String,
-    /// It speaks of what is seen now.
+    /// Whether this is the passage for the cursor's time.
     pub now: bool,
     /// The paragraphs; a renderer wraps them.
     pub lines: Vec<Text>,
 }
 
-/// From which size of screen on something is shown.
+/// A screen size class for responsive layout.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
-pub enum Tier {
-    /// 60×16 and less: no borders, only what matters.
+pub enum SizeTier {
+    /// 60×16 or smaller: essential content only, without borders.
     #[default]
     Small,
     /// 80×24, the reference.
     Normal,
-    /// 120×36: two panels and a side.
+    /// 120×36: two panels and a sidebar.
     Wide,
     /// 160×45 and more: three panels.
     Huge,
@@ -218,95 +221,95 @@ pub enum Tier {
 /// A column of a table.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Column {
-    /// Its heading.
+    /// The column header.
     pub head: String,
-    /// Shown from this size on; its facts are still spoken.
-    pub from: Tier,
-    /// Least width \[cells\].
+    /// The smallest screen that shows the column. Screen readers always get it.
+    pub from: SizeTier,
+    /// The minimum width in cells.
     pub least: u16,
-    /// Its share of the width that is left; 0 keeps it at what its cells need.
+    /// The column's share of the remaining width. With 0, it is sized to its content.
     pub share: u16,
-    /// Numbers stand to the right.
+    /// Whether the column is right-aligned.
     pub right: bool,
 }
 
 /// A row of a table.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Row {
-    /// What it stands for; none makes it a line that cannot be chosen.
+pub struct PageRow {
+    /// The item that the row refers to. `None` if it cannot be selected.
     pub target: Option<Target>,
-    /// One line a column.
+    /// One cell per column.
     pub cells: Vec<Text>,
-    /// The row of the moment (the newest event, the chosen node).
+    /// Whether this is the current row, such as the newest event or the chosen node.
     pub now: bool,
 }
 
 /// Rows with columns.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Table {
-    /// The columns.
+    /// The column definitions.
     pub columns: Vec<Column>,
-    /// The rows.
-    pub rows: Vec<Row>,
-    /// What is said when there is no row.
+    /// The rows, from top to bottom.
+    pub rows: Vec<PageRow>,
+    /// The text shown when there are no rows.
     pub empty: String,
 }
 
-/// A share of something: a capacity that is used.
+/// A usage bar for a resource.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Bar {
-    /// What: `cpu`.
+    /// The resource name, such as `cpu`.
     pub name: String,
-    /// Used.
+    /// The amount used.
     pub used: u64,
-    /// Of.
+    /// The total capacity.
     pub of: u64,
-    /// Both in words: `1,5 / 4`.
+    /// The formatted usage and capacity, such as `1,5 / 4`.
     pub words: String,
 }
 
-/// A small thing in a box: a pod, a process.
+/// A pod or process inside a machine's box.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Cell {
-    /// What it stands for.
+    /// The item that the cell refers to.
     pub target: Option<Target>,
-    /// Its state.
+    /// The role that represents the state.
     pub role: Role,
-    /// Its name.
+    /// The name of the pod or process.
     pub name: String,
-    /// Its state in a word: `Running`.
+    /// A short status, such as `Running`.
     pub word: String,
 }
 
 /// A machine as a box.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Machine {
-    /// What it stands for.
+pub struct MachineBox {
+    /// The item that the box refers to.
     pub target: Option<Target>,
-    /// Its name and state.
+    /// The machine's name and state.
     pub title: Text,
-    /// Further words: taints, "cordoned".
+    /// Additional notes, such as taints or "cordoned".
     pub notes: Vec<Text>,
-    /// What is used of its capacity.
+    /// The machine's resource usage.
     pub bars: Vec<Bar>,
-    /// What runs there.
+    /// The pods and processes on the machine.
     pub cells: Vec<Cell>,
 }
 
-/// Boxes in groups: the control plane as a band, the zones with their nodes.
+/// Machines grouped into the control plane and the zones.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Map {
+pub struct MachineMap {
     /// Groups from top to bottom.
-    pub groups: Vec<Group>,
+    pub groups: Vec<MachineGroup>,
 }
 
-/// Boxes that belong together.
+/// A named group of machines.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Group {
-    /// Its name.
+pub struct MachineGroup {
+    /// The name of the group.
     pub title: Text,
-    /// Its boxes.
-    pub machines: Vec<Machine>,
+    /// The machines in the group.
+    pub machines: Vec<MachineBox>,
 }
 
 /// Lanes with arrows between them, time from top to bottom.
@@ -314,68 +317,68 @@ pub struct Group {
 pub struct Lanes {
     /// The lanes' names, from left to right.
     pub lanes: Vec<String>,
-    /// What happens, in the order of time.
-    pub arrows: Vec<Arrow>,
+    /// The arrows in time order.
+    pub arrows: Vec<LaneArrow>,
 }
 
-/// A message between two lanes, or local events of one.
+/// A message between two lanes, or local events within one lane.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Arrow {
-    /// What it stands for.
+pub struct LaneArrow {
+    /// The item that the arrow refers to.
     pub target: Option<Target>,
-    /// When it arrived (or was lost).
+    /// The time when the message arrived or was dropped.
     pub at: String,
-    /// The lane it leaves.
+    /// The index of the source lane.
     pub from: usize,
-    /// The lane it reaches; the same for local events.
+    /// The index of the destination lane. Equal to `from` for local events.
     pub to: usize,
-    /// What it says.
+    /// A description of the message.
     pub label: String,
-    /// How long it took; empty for local events.
+    /// The formatted latency. Empty for local events.
     pub took: String,
-    /// It never arrived.
+    /// Whether the message was dropped.
     pub lost: bool,
-    /// It belongs to the causes or consequences of what is chosen.
+    /// Whether the arrow is a cause or effect of the selected item.
     pub lit: bool,
 }
 
 /// A quantity over time.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Series {
-    /// What: `istenen`, `olan`.
+pub struct Sparkline {
+    /// The name of the series, such as `istenen` or `olan`.
     pub name: String,
-    /// What it means.
+    /// The role that determines the style.
     pub role: Role,
-    /// The values at even distances.
+    /// Evenly spaced samples.
     pub values: Vec<u64>,
-    /// The last value in words.
+    /// The formatted last value.
     pub last: String,
-    /// The unit and the span in words: `pod, son 5 dk`.
+    /// The unit and time range, such as `pod, son 5 dk`.
     pub about: String,
 }
 
-/// One reason in a chain.
+/// One entry in a causal chain.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Link {
-    /// What it stands for.
+pub struct ChainLink {
+    /// The item that the entry refers to.
     pub target: Option<Target>,
-    /// 0 for what was asked about, then ever further back.
+    /// 0 for the item being explained, increasing with each earlier cause.
     pub depth: u32,
-    /// When.
+    /// The formatted time.
     pub at: String,
-    /// What.
+    /// The description of the cause.
     pub text: Text,
 }
 
 impl Page {
-    /// The picture that it is, if it is one.
+    /// The page's picture, if it has one.
     #[must_use]
     pub fn picture(&self) -> Option<&Picture> {
         let Some(Block::Picture(picture)) = self.blocks.first() else { return None };
         Some(picture)
     }
 
-    /// Everything that can be chosen, from top to bottom.
+    /// All selectable items, from top to bottom.
     #[must_use]
     pub fn targets(&self) -> Vec<&Target> {
         self.blocks.iter().flat_map(Block::targets).collect()

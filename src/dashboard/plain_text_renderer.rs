@@ -1,7 +1,6 @@
 //! Renders a screen as numbered sentences, for screen readers, pipes and logs.
 //!
-//! It is the same screen: every page that is seen is said, whole. A number chooses what its
-//! sentence speaks of.
+//! Every visible page is described in full. Entering a sentence's number selects the item that it refers to.
 
 use crate::narration::number_format;
 use crate::texts::Key as _;
@@ -11,134 +10,158 @@ use crate::texts::dashboard::guided_path::Path;
 use crate::texts::dashboard::kubectl::Kubectl;
 use crate::texts::escaping::printable;
 
-use super::lesson_card::{LessonCard, Place};
+use super::lesson_card::{CardPlacement, LessonCard};
 use super::screen_model::{Focus, Screen};
-use super::screen_reader::{Spoken, spoken};
-use super::selectable_lines::Stop;
+use super::screen_reader::{SpokenLine, describe_page_with_targets};
+use super::selectable_lines::LineSelection;
+
+#[doc(hidden)]
+pub use crate::aliases::plain_text_renderer::*;
 
 /// The sentences of a screen.
 #[must_use]
 pub fn sentences(screen: &Screen) -> Vec<String> {
-    all(screen).into_iter().map(|spoken| printable(&spoken.text).into_owned()).collect()
+    collect_sentences(screen)
+        .into_iter()
+        .map(|sentence| printable(&sentence.text).into_owned())
+        .collect()
 }
 
-/// The same, numbered from 1.
+/// The sentences of a screen, numbered from 1.
 #[must_use]
-pub fn numbered(screen: &Screen) -> Vec<String> {
-    let over = screen.overlay.as_ref().and_then(|over| over.chosen.as_ref());
-    let chosen = match (&screen.overlay, over) {
-        (Some(_), chosen) => chosen,
+pub fn numbered_sentences(screen: &Screen) -> Vec<String> {
+    let overlay = screen.overlay.as_ref().and_then(|overlay| overlay.chosen.as_ref());
+    let selected = match (&screen.overlay, overlay) {
+        (Some(_), selected) => selected,
         (None, _) => {
-            screen.panels.iter().find(|panel| panel.active).and_then(|it| it.chosen.as_ref())
+            screen.panels.iter().find(|panel| panel.active).and_then(|panel| panel.chosen.as_ref())
         }
     };
-    let all = all(screen).into_iter().enumerate();
-    all.map(|(place, said)| {
-        let here = said.stop.is_some() && said.stop.as_ref() == chosen;
-        let here =
-            if here { format!("{}: ", Say::SpokenHere.text(screen.lang)) } else { String::new() };
-        format!("{}. {here}{}", place + 1, printable(&said.text))
-    })
-    .collect()
+    let lines = collect_sentences(screen).into_iter().enumerate();
+    lines
+        .map(|(index, sentence)| {
+            let is_selected = sentence.stop.is_some() && sentence.stop.as_ref() == selected;
+            let marker = if is_selected {
+                format!("{}: ", Say::SpokenHere.text(screen.lang))
+            } else {
+                String::new()
+            };
+            format!("{}. {marker}{}", index + 1, printable(&sentence.text))
+        })
+        .collect()
 }
 
-/// What can be pressed: the views with their keys, and the keys of the bar. It is said once, not
-/// with every screen.
+/// Describes the view keys and the key bar. Printed once rather than with every screen.
 #[must_use]
 pub fn keys(screen: &Screen) -> String {
     let views: Vec<String> = screen.tabs.iter().map(|tab| tab.words()).collect();
     let keys: Vec<String> =
         screen.bar.iter().map(|hint| format!("{} {}", hint.said, hint.word)).collect();
-    let mut said = Vec::new();
+    let mut lines = Vec::new();
     if !views.is_empty() {
-        said.push(Say::SpokenViews.fill(screen.lang, &[("views", views.join(", "))]));
+        lines.push(Say::SpokenViews.fill(screen.lang, &[("views", views.join(", "))]));
     }
     if !keys.is_empty() {
-        said.push(Say::SpokenKeys.fill(screen.lang, &[("keys", keys.join(", "))]));
+        lines.push(Say::SpokenKeys.fill(screen.lang, &[("keys", keys.join(", "))]));
     }
-    said.join(" ")
+    lines.join(" ")
 }
 
-/// What the n-th sentence, from 1, speaks of: its panel and line, if it can be chosen.
+/// Returns the panel and line for a 1-based sentence number, if it is selectable.
 #[must_use]
-pub fn choice(screen: &Screen, number: usize) -> Option<(Focus, Stop)> {
-    let said = all(screen);
-    let spoken = said.get(number.checked_sub(1)?)?;
-    spoken.stop.clone().map(|stop| (spoken.focus, stop))
+pub fn sentence_target(screen: &Screen, number: usize) -> Option<(Focus, LineSelection)> {
+    let lines = collect_sentences(screen);
+    let sentence = lines.get(number.checked_sub(1)?)?;
+    sentence.stop.clone().map(|stop| (sentence.focus, stop))
 }
 
-/// A sentence of a screen.
-struct Said {
+struct ScreenSentence {
     text: String,
     focus: Focus,
-    stop: Option<Stop>,
+    stop: Option<LineSelection>,
 }
 
-fn all(screen: &Screen) -> Vec<Said> {
+fn collect_sentences(screen: &Screen) -> Vec<ScreenSentence> {
     let lang = screen.lang;
-    let plain = |text: String| Said { text, focus: Focus::Main, stop: None };
+    let plain = |text: String| ScreenSentence { text, focus: Focus::Main, stop: None };
     let card = screen.lesson.as_ref();
-    let is_page = card.is_some_and(|card| card.place == Place::Page);
-    let mut said: Vec<Said> = card.map(|card| plain(step_of(card, lang))).into_iter().collect();
-    said.extend((!is_page).then(|| plain(tidy(&screen.top.letters()))));
-    said.extend(screen.notice.iter().map(|notice| plain(tidy(&notice.letters()))));
-    let on = |focus: Focus| move |Spoken { text, stop }: Spoken| Said { text, focus, stop };
-    if let Some(over) = &screen.overlay {
-        said.push(plain(format!("{}:", over.title)));
-        said.extend(over.input.iter().map(|(label, typed)| plain(format!("{label}: {typed}"))));
-        said.extend(spoken(&over.page, lang).into_iter().skip(1).map(on(Focus::Main)));
-        return said;
+    let is_page = card.is_some_and(|card| card.place == CardPlacement::Page);
+    let mut lines: Vec<ScreenSentence> =
+        card.map(|card| plain(describe_step(card, lang))).into_iter().collect();
+    lines.extend((!is_page).then(|| plain(collapse_whitespace(&screen.top.letters()))));
+    lines.extend(screen.notice.iter().map(|notice| plain(collapse_whitespace(&notice.letters()))));
+    let in_panel = |focus: Focus| {
+        move |SpokenLine { text, stop }: SpokenLine| ScreenSentence { text, focus, stop }
+    };
+    if let Some(overlay) = &screen.overlay {
+        lines.push(plain(format!("{}:", overlay.title)));
+        lines.extend(overlay.input.iter().map(|(label, typed)| plain(format!("{label}: {typed}"))));
+        lines.extend(
+            describe_page_with_targets(&overlay.page, lang)
+                .into_iter()
+                .skip(1)
+                .map(in_panel(Focus::Main)),
+        );
+        return lines;
     }
-    if let Some(card) = card.filter(|card| card.place != Place::Nowhere) {
+    if let Some(card) = card.filter(|card| card.place != CardPlacement::Nowhere) {
         let heads = [card.heading.letters(), card.page.clone()].into_iter();
-        said.extend(heads.filter(|head| !head.is_empty()).chain(card.paragraphs()).map(plain));
-        // Enter means something else in every step.
-        said.extend(screen.bar.first().map(|key| plain(format!("{}: {}", key.said, key.word))));
+        lines.extend(heads.filter(|head| !head.is_empty()).chain(card.paragraphs()).map(plain));
+        // The meaning of Enter changes from step to step.
+        lines.extend(screen.bar.first().map(|key| plain(format!("{}: {}", key.said, key.word))));
         if is_page {
-            return said;
+            return lines;
         }
     }
     if let Some(console) = &screen.console {
-        said.push(plain(format!("{}:", console.title)));
-        said.extend(console.latest.iter().cloned().map(plain));
+        lines.push(plain(format!("{}:", console.title)));
+        lines.extend(console.latest.iter().cloned().map(plain));
         let typed = format!("{}{}{}", console.input.0, console.input.1, console.placeholder);
-        said.extend((!typed.is_empty()).then(|| plain(format!("kubectl: {typed}"))));
-        said.push(plain(console.status.as_deref().unwrap_or(Kubectl::Spoken.text(lang)).into()));
-        return said;
+        lines.extend((!typed.is_empty()).then(|| plain(format!("kubectl: {typed}"))));
+        lines.push(plain(console.status.as_deref().unwrap_or(Kubectl::Spoken.text(lang)).into()));
+        return lines;
     }
-    // A picture and a diagram speak their own sentences.
-    let own: Vec<Spoken> = screen.panels.iter().flat_map(|it| spoken(&it.page, lang)).collect();
-    for sentence in [&screen.headline.says, &screen.headline.more].map(|text| tidy(text)) {
-        if !sentence.is_empty() && !own.iter().any(|one| one.text.contains(&sentence)) {
-            said.push(plain(sentence));
+    // Pictures and diagrams already include their headline.
+    let page_lines: Vec<SpokenLine> = screen
+        .panels
+        .iter()
+        .flat_map(|panel| describe_page_with_targets(&panel.page, lang))
+        .collect();
+    for sentence in
+        [&screen.headline.says, &screen.headline.more].map(|text| collapse_whitespace(text))
+    {
+        if !sentence.is_empty() && !page_lines.iter().any(|line| line.text.contains(&sentence)) {
+            lines.push(plain(sentence));
         }
     }
     for panel in &screen.panels {
-        said.push(plain(format!("{}:", tidy(&panel.title.letters()))));
-        let title = tidy(&panel.page.title.letters());
-        let own = spoken(&panel.page, lang).into_iter().filter(|one| one.text != title);
-        said.extend(own.map(on(panel.focus)));
+        lines.push(plain(format!("{}:", collapse_whitespace(&panel.title.letters()))));
+        let title = collapse_whitespace(&panel.page.title.letters());
+        let page_lines = describe_page_with_targets(&panel.page, lang)
+            .into_iter()
+            .filter(|line| line.text != title);
+        lines.extend(page_lines.map(in_panel(panel.focus)));
     }
     if let Some(strip) = &screen.strip {
         let args =
             [("now", number_format::moment(lang, strip.now)), ("end", strip.end_words(lang))];
-        said.push(plain(Say::SpokenStrip.fill(lang, &args)));
+        lines.push(plain(Say::SpokenStrip.fill(lang, &args)));
         for mark in &strip.marks {
             let args = [("at", number_format::moment(lang, mark.at)), ("name", mark.name.clone())];
             let key = if mark.at > strip.known { Say::SpokenAhead } else { Say::SpokenMark };
-            said.push(plain(key.fill(lang, &args)));
+            lines.push(plain(key.fill(lang, &args)));
         }
     }
-    said
+    lines
 }
 
 /// The step indicator as a sentence.
-fn step_of(card: &LessonCard, lang: Lang) -> String {
-    let part = card.parts.iter().find(|(_, is_here)| *is_here).map_or("", |(name, _)| name);
+fn describe_step(card: &LessonCard, lang: Lang) -> String {
+    let part = card.parts.iter().find(|(_, is_current)| *is_current).map_or("", |(name, _)| name);
     let title = format!("{}: {}", card.chapter, card.title);
     Path::Where.fill(lang, &[("title", title.as_str()), ("count", &card.count), ("part", part)])
 }
 
-fn tidy(text: &str) -> String {
+fn collapse_whitespace(text: &str) -> String {
     text.split_whitespace().collect::<Vec<_>>().join(" ")
 }

@@ -1,7 +1,7 @@
 //! The semantic model of a whole screen: headline, tabs, panels, timeline strip, key bar and
 //! overlay.
 //!
-//! Cells, sentences and pictures are drawn from it, so all of them say the same.
+//! The terminal, text and image renderers all use this model, so their content matches.
 
 use std::sync::Arc;
 
@@ -14,58 +14,62 @@ use crate::texts::Key as _;
 use crate::texts::Lang;
 use crate::texts::dashboard::views::cluster_picture::Label;
 
-use super::page_model::{Page, Text, Tier};
+use super::page_model::{Page, SizeTier, Text};
 use super::picture::Headline;
-use super::selectable_lines::Stop;
+use super::selectable_lines::LineSelection;
 
-/// The panels.
+#[doc(hidden)]
+pub use crate::aliases::screen_model::*;
+
+/// The panel that has keyboard focus.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Focus {
-    /// The view.
+    /// The main view.
     #[default]
     Main,
-    /// The lesson.
+    /// The lesson panel.
     Lesson,
-    /// The causes.
+    /// The causes panel.
     Why,
-    /// The task of an exercise.
+    /// The task panel of an exercise.
     Task,
 }
 
-/// A screen.
+/// Everything that the dashboard shows at one time.
 #[derive(Clone, Debug)]
 pub struct Screen {
-    /// The language.
+    /// The language of the user interface.
     pub lang: Lang,
-    /// Signs of ASCII only.
+    /// Whether to draw with ASCII characters only.
     pub ascii: bool,
-    /// It is looked at from afar: few things, large words.
+    /// Whether projector mode is on, with less detail and large text.
     pub projector: bool,
-    /// Columns and rows.
+    /// The size in columns and rows.
     pub size: (u16, u16),
-    /// Scenario, time, pace: drawn where no run is open or the screen is tiny, and always spoken.
+    /// The scenario, time and speed. Drawn if no run is open or the screen is tiny, and always included for
+    /// screen readers.
     pub top: Text,
-    /// What the screen shows at this moment, in plain words.
+    /// A plain-language summary of the screen.
     pub headline: Headline,
-    /// The scenario's title, and what is special about this run of it.
+    /// The scenario's title, plus the branch and speed where relevant.
     pub title: Text,
-    /// What moves on a picture.
-    pub motion: Motion,
-    /// The views with their keys; the one that is seen is marked.
+    /// The animation state of the picture.
+    pub motion: AnimationState,
+    /// One tab per view.
     pub tabs: Vec<Tab>,
     /// The panels, from left to right; never empty.
     pub panels: Vec<Panel>,
-    /// The timeline, where a scenario is open.
-    pub strip: Option<Strip>,
-    /// Answered and lost requests of every second so far, for the timeline.
+    /// The timeline, if a scenario is open.
+    pub strip: Option<TimelineStrip>,
+    /// Answered and lost requests for each second so far, for the timeline.
     pub requests: Vec<Answers>,
-    /// The keys that matter here, the most important first.
-    pub bar: Vec<Hint>,
-    /// What stands last on a bar that has no room for all.
-    pub more: Hint,
-    /// What lies over the panels.
-    pub overlay: Option<Over>,
-    /// A word about what just happened.
+    /// The available keys, most important first.
+    pub bar: Vec<KeyHint>,
+    /// The hint shown last if not all keys fit.
+    pub more: KeyHint,
+    /// The overlay on top of the panels, if any.
+    pub overlay: Option<OverlayView>,
+    /// A transient message about the last action.
     pub notice: Option<Text>,
     /// The kubectl prompt, while it is open.
     pub console: Option<Console>,
@@ -77,7 +81,7 @@ pub struct Screen {
 #[derive(Clone, Debug)]
 #[non_exhaustive]
 pub struct Console {
-    /// The moment at which commands run, and whether the clock plays.
+    /// Shows the time at which commands run and whether the clock is running.
     pub title: String,
     /// The visible rows of the output.
     pub rows: Vec<Text>,
@@ -85,113 +89,113 @@ pub struct Console {
     pub latest: Vec<String>,
     /// The input line before and after the cursor.
     pub input: (String, String),
-    /// What Enter does on the empty input line, if anything.
+    /// The text shown in the empty input line, such as a suggested command.
     pub placeholder: String,
-    /// What stands in place of the input line while a command waits.
+    /// Replaces the input line while a command is blocking.
     pub status: Option<String>,
 }
 
 /// The rows of the kubectl prompt on a screen of `rows`, and whether the panels stay above it.
 pub(super) fn console_rows(rows: u16) -> (u16, bool) {
     // The whole picture of a cluster, and the key bar.
-    const PICTURE: u16 = 22;
+    const PICTURE_ROWS: u16 = 22;
     // The headline, the timeline and the key bar.
-    const CHROME: u16 = 5;
-    const LEAST: u16 = 8;
-    match rows.saturating_sub(PICTURE) {
-        left @ LEAST.. => (left.min(rows / 2), true),
-        _ => (rows.saturating_sub(CHROME), false),
+    const CHROME_ROWS: u16 = 5;
+    const MIN_ROWS: u16 = 8;
+    match rows.saturating_sub(PICTURE_ROWS) {
+        left @ MIN_ROWS.. => (left.min(rows / 2), true),
+        _ => (rows.saturating_sub(CHROME_ROWS), false),
     }
 }
 
 /// A view's key and name.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Tab {
-    /// The key, if it has one.
+    /// The view's key, if it has one.
     pub key: Option<char>,
-    /// Its place in the list of views.
+    /// The index of the view.
     pub view: usize,
-    /// The name.
+    /// The name of the view.
     pub name: String,
-    /// It is the one that is seen.
+    /// Whether this is the active view.
     pub here: bool,
 }
 
 impl Tab {
-    /// Its key, if it has one, and its name.
+    /// The tab's label: the key, if any, and the name.
     #[must_use]
     pub fn words(&self) -> String {
         self.key.map_or_else(|| self.name.clone(), |key| format!("{key} {}", self.name))
     }
 }
 
-/// A panel.
+/// One panel of the screen.
 #[derive(Clone, Debug)]
 pub struct Panel {
-    /// Which.
+    /// Identifies the panel.
     pub focus: Focus,
-    /// Its name and what it is about.
+    /// The panel's name and subject.
     pub title: Text,
-    /// What it says.
+    /// The panel's content.
     pub page: Arc<Page>,
-    /// What is drawn, only to be looked at, in the room that the page leaves; a key opens all of it, too.
+    /// Read-only pages that fill unused space. Each can also be opened with a key.
     pub spare: Vec<Arc<Page>>,
-    /// The line that the reader stands on.
-    pub chosen: Option<Stop>,
-    /// The keys go to it.
+    /// The selected line.
+    pub chosen: Option<LineSelection>,
+    /// Whether the panel has keyboard focus.
     pub active: bool,
-    /// The reader chose a line; before, the first one is chosen.
+    /// Whether the user has moved the selection from its default.
     pub moved: bool,
 }
 
-/// What moves on a picture; nothing does while a run stands.
+/// The animation state of a picture. Nothing is animated while paused.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Motion {
-    /// The run plays.
+pub struct AnimationState {
+    /// Whether playback is running.
     pub plays: bool,
-    /// A silence runs by.
+    /// Whether an idle period is being fast-forwarded.
     pub fast: bool,
-    /// Messages are seen on their way.
+    /// Whether messages in flight are animated.
     pub moves: bool,
-    /// The reader came here by a single step.
+    /// Whether the user reached this time by single-stepping.
     pub stepped: bool,
-    /// Grows with the time that is played.
+    /// The frame counter, which increases during playback.
     pub frame: u64,
-    /// Nodes whose heartbeat is on its way, and how many frames it has climbed.
+    /// The nodes with a heartbeat in flight, and its age in frames.
     pub beats: Vec<(Str, u64)>,
-    /// Nodes to which a new pod is on its way, and how many frames it has come down.
+    /// The nodes with a pod assignment in flight, and its age in frames.
     pub orders: Vec<(Str, u64)>,
 }
 
-impl Motion {
-    /// How many frames a node's heartbeat has climbed.
+impl AnimationState {
+    /// The age in frames of a node's in-flight heartbeat.
     #[must_use]
     pub fn climbed(&self, node: &str) -> Option<u64> {
         self.beats.iter().find(|(name, _)| name == node).map(|(_, frames)| *frames)
     }
 
-    /// How many frames a new pod has come down to its node.
+    /// The age in frames of a node's in-flight pod assignment.
     #[must_use]
     pub fn descended(&self, node: &str) -> Option<u64> {
         self.orders.iter().find(|(name, _)| name == node).map(|(_, frames)| *frames)
     }
 }
 
-/// The timeline.
+/// The timeline at the bottom of the screen.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Strip {
-    /// Where the reader stands.
+pub struct TimelineStrip {
+    /// The time of the cursor.
     pub now: SimTime,
-    /// How far was played.
+    /// The time up to which the run is simulated.
     pub known: SimTime,
-    /// The end.
+    /// The end time of the run.
     pub end: SimTime,
-    /// Marks in the order of time.
-    pub marks: Vec<StripMark>,
+    /// The marks in time order.
+    pub marks: Vec<TimelineMark>,
 }
 
-impl Strip {
-    /// Its end in words: in whole minutes, where it is.
+impl TimelineStrip {
+    /// Formats the end time, in minutes if it is a whole number of at least two.
     #[must_use]
     pub fn end_words(&self, lang: Lang) -> String {
         match self.end.as_secs() {
@@ -205,84 +209,84 @@ impl Strip {
 
 /// A mark on the timeline.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct StripMark {
-    /// When.
+pub struct TimelineMark {
+    /// The time of the mark.
     pub at: SimTime,
-    /// What it stands for.
+    /// Whether this is a step, a bookmark or a user action.
     pub kind: MarkKind,
-    /// Its name.
+    /// The label of the mark.
     pub name: String,
 }
 
-/// A key and its word.
+/// An entry of the key bar.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Hint {
-    /// The key as people read it.
+pub struct KeyHint {
+    /// The key's display name.
     pub key: String,
-    /// The key as it is said where lines are typed: a letter, if it has one.
+    /// The key's name in line mode, preferably an ASCII character.
     pub said: String,
-    /// What it does.
+    /// A short label for the key's action.
     pub word: String,
 }
 
-/// What lies over the panels.
+/// A dialog on top of the panels.
 #[derive(Clone, Debug)]
-pub struct Over {
-    /// What it is.
+pub struct OverlayView {
+    /// The title of the dialog.
     pub title: String,
-    /// The line of input: what stands before it, and what was typed.
+    /// The label and contents of the input line.
     pub input: Option<(String, String)>,
     /// The list or the text.
     pub page: Page,
-    /// The line that is chosen.
-    pub chosen: Option<Stop>,
-    /// It lies at the lower edge: what it asks about is seen above it.
+    /// The selected line.
+    pub chosen: Option<LineSelection>,
+    /// Whether the overlay is docked at the bottom, to keep the view visible.
     pub low: bool,
 }
 
-/// The tier of a size.
+/// Returns the tier for a screen size.
 #[must_use]
-pub fn tier((columns, rows): (u16, u16)) -> Tier {
+pub fn tier((columns, rows): (u16, u16)) -> SizeTier {
     if columns >= 160 && rows >= 45 {
-        Tier::Huge
+        SizeTier::Huge
     } else if columns >= 120 && rows >= 30 {
-        Tier::Wide
+        SizeTier::Wide
     } else if columns >= 80 && rows >= 20 {
-        Tier::Normal
+        SizeTier::Normal
     } else {
-        Tier::Small
+        SizeTier::Small
     }
 }
 
 /// How many panels a screen of this tier shows.
 #[must_use]
-pub fn panels(tier: Tier) -> usize {
+pub fn panel_count(tier: SizeTier) -> usize {
     match tier {
-        Tier::Small | Tier::Normal => 1,
-        Tier::Wide => 2,
-        Tier::Huge => 3,
+        SizeTier::Small | SizeTier::Normal => 1,
+        SizeTier::Wide => 2,
+        SizeTier::Huge => 3,
     }
 }
 
-/// The tier of the view's own panel, which on wide screens shares the room with others.
+/// The tier of the main panel, which shares a wide screen with other panels.
 #[must_use]
-pub fn page_tier(size: (u16, u16)) -> Tier {
+pub fn page_tier(size: (u16, u16)) -> SizeTier {
     let tier = tier(size);
     match tier {
-        Tier::Small | Tier::Normal => tier,
-        Tier::Wide => tier.min(of_width(size.0 / 5 * 3)),
-        Tier::Huge => tier.min(of_width(size.0 / 2)),
+        SizeTier::Small | SizeTier::Normal => tier,
+        SizeTier::Wide => tier.min(tier_for_width(size.0 / 5 * 3)),
+        SizeTier::Huge => tier.min(tier_for_width(size.0 / 2)),
     }
 }
 
-/// The tier of a panel's width.
+/// Returns the tier for a panel width.
 #[must_use]
-pub fn of_width(columns: u16) -> Tier {
+pub fn tier_for_width(columns: u16) -> SizeTier {
     match columns {
-        0..60 => Tier::Small,
-        60..100 => Tier::Normal,
-        100..150 => Tier::Wide,
-        _ => Tier::Huge,
+        0..60 => SizeTier::Small,
+        60..100 => SizeTier::Normal,
+        100..150 => SizeTier::Wide,
+        _ => SizeTier::Huge,
     }
 }
 
@@ -291,12 +295,19 @@ mod tests {
     use super::*;
 
     #[test]
-    fn sizes_have_tiers() {
-        let all = [(60, 16), (80, 24), (120, 36), (160, 45), (159, 60), (200, 10)];
-        let tiers = all.map(tier);
+    fn screen_sizes_map_to_tiers() {
+        let sizes = [(60, 16), (80, 24), (120, 36), (160, 45), (159, 60), (200, 10)];
+        let tiers = sizes.map(tier);
         assert_eq!(
             tiers,
-            [Tier::Small, Tier::Normal, Tier::Wide, Tier::Huge, Tier::Wide, Tier::Small]
+            [
+                SizeTier::Small,
+                SizeTier::Normal,
+                SizeTier::Wide,
+                SizeTier::Huge,
+                SizeTier::Wide,
+                SizeTier::Small
+            ]
         );
     }
 }

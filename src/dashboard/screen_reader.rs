@@ -1,126 +1,141 @@
 //! Renders a page as sentences, for screen readers, pipes and the text equivalent of a picture.
 //!
-//! Whatever a page shows is said: every column of every size of screen, every bar's words, every
-//! arrow. State signs are left out, since their word stands beside them.
+//! The description covers everything on a page: all columns regardless of screen size, all bars and all
+//! arrows. State icons are omitted, since each has a text label.
 
 use crate::texts::Key as _;
 use crate::texts::Lang;
 use crate::texts::dashboard::screen_reader::Speech;
 
 use super::page_model::{
-    Arrow, Block, Group, Lanes, Link, Machine, Page, Passage, Series, Table, Target, Text,
+    Block, ChainLink, LaneArrow, Lanes, MachineBox, MachineGroup, Page, PassageView, Sparkline,
+    Table, Target, Text,
 };
 use super::picture::text_description::sentences as picture_said;
-use super::selectable_lines::Stop;
+use super::selectable_lines::LineSelection;
 
-/// A sentence, and the line of the page that it speaks of.
+#[doc(hidden)]
+pub use crate::aliases::screen_reader::*;
+
+/// A sentence and the page line that it describes.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Spoken {
-    /// The sentence.
+pub struct SpokenLine {
+    /// The text of the sentence.
     pub text: String,
-    /// What can be chosen there.
-    pub stop: Option<Stop>,
+    /// The line to select, if it is selectable.
+    pub stop: Option<LineSelection>,
 }
 
 /// A page as sentences, from top to bottom; not numbered.
 #[must_use]
-pub fn speak(page: &Page, lang: Lang) -> Vec<String> {
-    spoken(page, lang).into_iter().map(|spoken| spoken.text).collect()
+pub fn describe_page(page: &Page, lang: Lang) -> Vec<String> {
+    describe_page_with_targets(page, lang).into_iter().map(|line| line.text).collect()
 }
 
-/// The same, each with what it speaks of.
+/// Describes a page as sentences, each with its selection target.
 #[must_use]
-pub fn spoken(page: &Page, lang: Lang) -> Vec<Spoken> {
-    let mut said = Vec::new();
-    put(&mut said, page.title.letters());
+pub fn describe_page_with_targets(page: &Page, lang: Lang) -> Vec<SpokenLine> {
+    let mut out = Vec::new();
+    push_sentence(&mut out, page.title.letters());
     for block in &page.blocks {
         match block {
-            Block::Heading(text) => put(&mut said, format!("{}:", text.letters())),
-            Block::Prose(texts) => texts.iter().for_each(|text| put(&mut said, text.letters())),
-            Block::Pairs(pairs) => {
-                pairs.iter().for_each(|(name, text)| put(&mut said, named(name, text)));
+            Block::Heading(text) => push_sentence(&mut out, format!("{}:", text.letters())),
+            Block::Prose(texts) => {
+                texts.iter().for_each(|text| push_sentence(&mut out, text.letters()))
             }
-            Block::Table(table) => rows(table, &mut said),
-            Block::Map(map) => map.groups.iter().for_each(|one| group(one, lang, &mut said)),
+            Block::Pairs(pairs) => {
+                pairs
+                    .iter()
+                    .for_each(|(name, text)| push_sentence(&mut out, format_labeled(name, text)));
+            }
+            Block::Table(table) => describe_table(table, &mut out),
+            Block::Map(map) => {
+                map.groups.iter().for_each(|group| describe_group(group, lang, &mut out))
+            }
             Block::Picture(picture) => {
                 for (target, sentence) in picture_said(picture, lang) {
-                    on(&mut said, target, sentence);
+                    push_with_target(&mut out, target, sentence);
                 }
             }
             Block::Diagram(diagram) => {
-                on(&mut said, diagram.target.as_ref(), diagram.says.letters());
-                diagram.stations.iter().for_each(|one| put(&mut said, one.said()));
+                push_with_target(&mut out, diagram.target.as_ref(), diagram.says.letters());
+                diagram.stations.iter().for_each(|stage| push_sentence(&mut out, stage.said()));
             }
             Block::Lanes(lanes) => {
-                let told = |one: &Arrow| (one.target.clone(), arrow(one, lanes, lang));
-                lanes.arrows.iter().map(told).for_each(|(target, sentence)| {
-                    on(&mut said, target.as_ref(), sentence);
+                let describe =
+                    |arrow: &LaneArrow| (arrow.target.clone(), describe_arrow(arrow, lanes, lang));
+                lanes.arrows.iter().map(describe).for_each(|(target, sentence)| {
+                    push_with_target(&mut out, target.as_ref(), sentence);
                 });
             }
-            Block::Series(all) => all.iter().for_each(|one| put(&mut said, series(one, lang))),
+            Block::Series(group) => group
+                .iter()
+                .for_each(|series| push_sentence(&mut out, describe_series(series, lang))),
             Block::Chain(links) => {
-                links.iter().for_each(|one| on(&mut said, one.target.as_ref(), link(one, lang)));
+                links.iter().for_each(|link| {
+                    push_with_target(&mut out, link.target.as_ref(), describe_link(link, lang))
+                });
             }
             Block::Passages(passages) => {
-                passages.iter().for_each(|one| passage(one, lang, &mut said));
+                passages.iter().for_each(|passage| describe_passage(passage, lang, &mut out));
             }
         }
     }
-    said
+    out
 }
 
-fn put(said: &mut Vec<Spoken>, sentence: String) {
-    on(said, None, sentence);
+fn push_sentence(out: &mut Vec<SpokenLine>, sentence: String) {
+    push_with_target(out, None, sentence);
 }
 
-/// A sentence about something that can be chosen.
-fn on(said: &mut Vec<Spoken>, target: Option<&Target>, sentence: String) {
-    // The branches of a tree and cells that repeat a number are for the eye.
-    let is_drawn = |word: &&str| word.chars().all(|letter| "│├└─■□".contains(letter));
-    let text = sentence.split_whitespace().filter(|word| !is_drawn(word));
+fn push_with_target(out: &mut Vec<SpokenLine>, target: Option<&Target>, sentence: String) {
+    // Tree branches and gauge cells are purely visual.
+    let is_decoration = |word: &&str| word.chars().all(|ch| "│├└─■□".contains(ch));
+    let text = sentence.split_whitespace().filter(|word| !is_decoration(word));
     let text = text.collect::<Vec<_>>().join(" ");
     if !text.is_empty() {
-        said.push(Spoken { text, stop: target.cloned().map(Stop::On) });
+        out.push(SpokenLine { text, stop: target.cloned().map(LineSelection::On) });
     }
 }
 
-fn named(name: &str, text: &Text) -> String {
-    // Blanks before a word are an indent, which is for the eye.
-    let (name, letters) = (name.trim(), text.letters());
-    if name.is_empty() { letters } else { format!("{name}: {}", letters.trim()) }
+fn format_labeled(name: &str, text: &Text) -> String {
+    // Indentation is purely visual.
+    let (name, value) = (name.trim(), text.letters());
+    if name.is_empty() { value } else { format!("{name}: {}", value.trim()) }
 }
 
-fn rows(table: &Table, said: &mut Vec<Spoken>) {
+fn describe_table(table: &Table, out: &mut Vec<SpokenLine>) {
     if table.rows.is_empty() {
-        put(said, table.empty.clone());
+        push_sentence(out, table.empty.clone());
     }
     for row in &table.rows {
         let cells = table.columns.iter().zip(&row.cells);
         let cells = cells.filter(|(_, cell)| !cell.letters().trim().is_empty());
-        let cells: Vec<String> = cells.map(|(column, cell)| named(&column.head, cell)).collect();
-        on(said, row.target.as_ref(), cells.join("; "));
+        let cells: Vec<String> =
+            cells.map(|(column, cell)| format_labeled(&column.head, cell)).collect();
+        push_with_target(out, row.target.as_ref(), cells.join("; "));
     }
 }
 
-fn group(group: &Group, lang: Lang, said: &mut Vec<Spoken>) {
-    put(said, format!("{}:", group.title.letters()));
-    group.machines.iter().for_each(|one| machine(one, lang, said));
+fn describe_group(group: &MachineGroup, lang: Lang, out: &mut Vec<SpokenLine>) {
+    push_sentence(out, format!("{}:", group.title.letters()));
+    group.machines.iter().for_each(|machine| describe_machine(machine, lang, out));
 }
 
-fn machine(machine: &Machine, lang: Lang, said: &mut Vec<Spoken>) {
+fn describe_machine(machine: &MachineBox, lang: Lang, out: &mut Vec<SpokenLine>) {
     let mut parts = vec![machine.title.letters()];
     parts.extend(machine.notes.iter().map(Text::letters));
     parts.extend(machine.bars.iter().map(|bar| format!("{} {}", bar.name, bar.words)));
     if machine.cells.is_empty() {
         parts.push(Speech::NothingHere.text(lang).to_owned());
     }
-    on(said, machine.target.as_ref(), parts.join("; "));
+    push_with_target(out, machine.target.as_ref(), parts.join("; "));
     for cell in &machine.cells {
-        on(said, cell.target.as_ref(), format!("{} {}", cell.name, cell.word));
+        push_with_target(out, cell.target.as_ref(), format!("{} {}", cell.name, cell.word));
     }
 }
 
-fn arrow(arrow: &Arrow, lanes: &Lanes, lang: Lang) -> String {
+fn describe_arrow(arrow: &LaneArrow, lanes: &Lanes, lang: Lang) -> String {
     let name = |lane: usize| lanes.lanes.get(lane).cloned().unwrap_or_default();
     if arrow.took.is_empty() && !arrow.lost && arrow.from != arrow.to {
         let (from, to) = (name(arrow.from), name(arrow.to));
@@ -141,28 +156,32 @@ fn arrow(arrow: &Arrow, lanes: &Lanes, lang: Lang) -> String {
     key.fill(lang, &args)
 }
 
-fn series(series: &Series, lang: Lang) -> String {
-    let least = series.values.iter().min().copied().unwrap_or(0);
-    let most = series.values.iter().max().copied().unwrap_or(0);
+fn describe_series(series: &Sparkline, lang: Lang) -> String {
+    let min = series.values.iter().min().copied().unwrap_or(0);
+    let max = series.values.iter().max().copied().unwrap_or(0);
     let args = [
         ("name", series.name.clone()),
         ("last", series.last.clone()),
-        ("least", least.to_string()),
-        ("most", most.to_string()),
+        ("least", min.to_string()),
+        ("most", max.to_string()),
         ("about", series.about.clone()),
     ];
     Speech::Series.fill(lang, &args)
 }
 
-fn passage(passage: &Passage, lang: Lang, said: &mut Vec<Spoken>) {
+fn describe_passage(passage: &PassageView, lang: Lang, out: &mut Vec<SpokenLine>) {
     if !passage.at.is_empty() {
         let key = if passage.now { Speech::PassageNow } else { Speech::Passage };
-        on(said, passage.target.as_ref(), key.fill(lang, &[("at", passage.at.as_str())]));
+        push_with_target(
+            out,
+            passage.target.as_ref(),
+            key.fill(lang, &[("at", passage.at.as_str())]),
+        );
     }
-    passage.lines.iter().for_each(|line| put(said, line.letters()));
+    passage.lines.iter().for_each(|line| push_sentence(out, line.letters()));
 }
 
-fn link(link: &Link, lang: Lang) -> String {
+fn describe_link(link: &ChainLink, lang: Lang) -> String {
     if link.at.is_empty() {
         return link.text.letters();
     }
@@ -173,11 +192,11 @@ fn link(link: &Link, lang: Lang) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::dashboard::page_model::{Column, Map, Role, Row, Tier};
+    use crate::dashboard::page_model::{Column, MachineMap, PageRow, Role, SizeTier};
 
     #[test]
-    fn every_cell_of_every_size_is_said() {
-        let column = |head: &str, from: Tier| Column {
+    fn description_includes_columns_of_all_screen_sizes() {
+        let column = |head: &str, from: SizeTier| Column {
             head: head.to_owned(),
             from,
             least: 4,
@@ -186,36 +205,36 @@ mod tests {
         };
         let cells = vec![Text::plain("web-1"), Text::state(Role::Good, "Running", false)];
         let table = Table {
-            columns: vec![column("AD", Tier::Small), column("DURUM", Tier::Huge)],
-            rows: vec![Row { target: None, cells, now: false }],
+            columns: vec![column("AD", SizeTier::Small), column("DURUM", SizeTier::Huge)],
+            rows: vec![PageRow { target: None, cells, now: false }],
             empty: String::new(),
         };
-        let link = |depth: u32, text: &str| Link {
+        let link = |depth: u32, text: &str| ChainLink {
             target: None,
             depth,
             at: "1 s".to_owned(),
             text: Text::plain(text),
         };
-        let machine = Machine {
+        let machine = MachineBox {
             target: None,
             title: Text::plain("n1"),
             notes: vec![Text::plain("leke")],
             bars: Vec::new(),
             cells: Vec::new(),
         };
-        let group = Group { title: Text::plain("Düğümler"), machines: vec![machine] };
+        let group = MachineGroup { title: Text::plain("Düğümler"), machines: vec![machine] };
         let page = Page {
             title: Text::plain("Nesne"),
             blocks: vec![
                 Block::Table(table),
-                Block::Map(Map { groups: vec![group] }),
+                Block::Map(MachineMap { groups: vec![group] }),
                 Block::Chain(vec![link(0, "silindi"), link(1, "çöktü")]),
             ],
         };
-        let said = speak(&page, Lang::Tr).join("\n");
-        for wanted in ["AD: web-1", "DURUM: ● Running", "leke", "silindi", "çöktü", "Düğümler:"]
+        let text = describe_page(&page, Lang::Tr).join("\n");
+        for expected in ["AD: web-1", "DURUM: ● Running", "leke", "silindi", "çöktü", "Düğümler:"]
         {
-            assert!(said.contains(wanted), "{wanted} in {said}");
+            assert!(text.contains(expected), "{expected} in {text}");
         }
     }
 }

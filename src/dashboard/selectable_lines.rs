@@ -1,128 +1,136 @@
 //! The selectable lines of a page, from top to bottom.
 //!
-//! A line that shows an object, a fact or a process is remembered by that target, so that the choice
-//! survives when lines come and go; a line of running text is remembered by its place.
+//! A line that shows an object, fact or process is identified by that target, so the selection survives when
+//! lines are added or removed. A line of prose is identified by its position.
 
 use super::page_model::{Block, Page, Target};
 
-/// Where the reader stands on a page.
+#[doc(hidden)]
+pub use crate::aliases::selectable_lines::*;
+
+/// Identifies a selectable line of a page.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub enum Stop {
-    /// On the object, fact or process that a line shows.
+pub enum LineSelection {
+    /// The line that shows this object, fact or process.
     On(Target),
-    /// On a line of text: the number of its block, and of the line in it.
+    /// A line of text, by block index and line index.
     Line(usize, usize),
 }
 
-impl Stop {
+impl LineSelection {
     /// The object, fact or process that the line shows; running text shows none.
     #[must_use]
     pub fn target(&self) -> Option<&Target> {
         match self {
-            Stop::On(target) => Some(target),
-            Stop::Line(..) => None,
+            LineSelection::On(target) => Some(target),
+            LineSelection::Line(..) => None,
         }
     }
 
-    /// The stop of a line.
+    /// Identifies a line by its target, or else by its position.
     #[must_use]
-    pub fn of(target: Option<&Target>, block: usize, line: usize) -> Stop {
-        target.map_or(Stop::Line(block, line), |target| Stop::On(target.clone()))
+    pub fn of(target: Option<&Target>, block: usize, line: usize) -> LineSelection {
+        target.map_or(LineSelection::Line(block, line), |target| LineSelection::On(target.clone()))
     }
 }
 
-/// All stops of a page, each once.
+/// All selectable lines of a page, without duplicates.
 #[must_use]
-pub fn stops(page: &Page) -> Vec<Stop> {
-    let mut all = Vec::new();
+pub fn selectable_lines(page: &Page) -> Vec<LineSelection> {
+    let mut lines = Vec::new();
     for (number, block) in page.blocks.iter().enumerate() {
-        of_block(number, block, &mut all);
+        collect_selectable_lines(number, block, &mut lines);
     }
-    let mut seen = crate::kernel::OrderedSet::new();
-    all.retain(|stop| seen.insert(stop.clone()));
-    all
+    let mut visited = crate::kernel::OrderedSet::new();
+    lines.retain(|selection| visited.insert(selection.clone()));
+    lines
 }
 
-fn of_block(number: usize, block: &Block, all: &mut Vec<Stop>) {
-    let mut put = |target: Option<&Target>, line: usize| all.push(Stop::of(target, number, line));
+fn collect_selectable_lines(number: usize, block: &Block, lines: &mut Vec<LineSelection>) {
+    let mut push =
+        |target: Option<&Target>, line: usize| lines.push(LineSelection::of(target, number, line));
     match block {
-        Block::Heading(_) | Block::Series(_) => put(None, 0),
-        Block::Prose(texts) => (0..texts.len()).for_each(|line| put(None, line)),
-        Block::Pairs(pairs) => (0..pairs.len()).for_each(|line| put(None, line)),
+        Block::Heading(_) | Block::Series(_) => push(None, 0),
+        Block::Prose(texts) => (0..texts.len()).for_each(|line| push(None, line)),
+        Block::Pairs(pairs) => (0..pairs.len()).for_each(|line| push(None, line)),
         Block::Table(table) => {
             let rows = table.rows.iter().enumerate();
-            rows.for_each(|(line, row)| put(row.target.as_ref(), line));
+            rows.for_each(|(line, row)| push(row.target.as_ref(), line));
         }
         Block::Map(map) => {
             for machine in map.groups.iter().flat_map(|group| &group.machines) {
                 let cells = machine.cells.iter().map(|cell| &cell.target);
                 let targets = std::iter::once(&machine.target).chain(cells);
-                targets.flatten().for_each(|target| put(Some(target), 0));
+                targets.flatten().for_each(|target| push(Some(target), 0));
             }
         }
         Block::Picture(picture) => {
-            picture.targets().into_iter().for_each(|target| put(Some(target), 0));
+            picture.targets().into_iter().for_each(|target| push(Some(target), 0));
         }
-        Block::Diagram(diagram) => diagram.target.iter().for_each(|target| put(Some(target), 0)),
+        Block::Diagram(diagram) => diagram.target.iter().for_each(|target| push(Some(target), 0)),
         Block::Lanes(lanes) => {
             let arrows = lanes.arrows.iter().enumerate();
-            arrows.for_each(|(line, arrow)| put(arrow.target.as_ref(), line));
+            arrows.for_each(|(line, arrow)| push(arrow.target.as_ref(), line));
         }
         Block::Chain(links) => {
             let links = links.iter().enumerate();
-            links.for_each(|(line, link)| put(link.target.as_ref(), line));
+            links.for_each(|(line, link)| push(link.target.as_ref(), line));
         }
         Block::Passages(passages) => {
             for (line, passage) in passages.iter().enumerate() {
                 if passage.target.is_some() || !passage.at.is_empty() {
-                    put(passage.target.as_ref(), paragraph(line, 0));
+                    push(passage.target.as_ref(), paragraph_line_index(line, 0));
                 }
-                (1..=passage.lines.len()).for_each(|of| put(None, paragraph(line, of)));
+                (1..=passage.lines.len())
+                    .for_each(|index| push(None, paragraph_line_index(line, index)));
             }
         }
     }
 }
 
-/// The line number of a paragraph of a passage; 0 is its head.
+/// The line index of a paragraph in a passage. Paragraph 0 is the heading.
 #[must_use]
-pub fn paragraph(passage: usize, of: usize) -> usize {
-    passage * 1_000 + of
+pub fn paragraph_line_index(passage: usize, index: usize) -> usize {
+    passage * 1_000 + index
 }
 
-/// Where a reader stands who has not moved yet: on the row of the moment, else on the first line
-/// that stands for something, else on the first line.
+/// The initial selection: the current row, or else the first line with a target, or else the first line.
 #[must_use]
-pub fn first_stop(page: &Page) -> Option<Stop> {
-    // A page begins at its first block that something can be chosen of: a row of the moment further
-    // below must not push it out of sight.
+pub fn default_selection(page: &Page) -> Option<LineSelection> {
+    // Stop at the first block with a selectable line, so that a current row further down does not scroll it
+    // out of view.
     for (number, block) in page.blocks.iter().enumerate() {
-        let mut all = Vec::new();
-        of_block(number, block, &mut all);
-        let first = all.into_iter().find(|stop| stop.target().is_some());
-        if let Some(stop) = now(number, block).or(first) {
-            return Some(stop);
+        let mut lines = Vec::new();
+        collect_selectable_lines(number, block, &mut lines);
+        let first = lines.into_iter().find(|selection| selection.target().is_some());
+        if let Some(selection) = current_row(number, block).or(first) {
+            return Some(selection);
         }
     }
-    stops(page).into_iter().next()
+    selectable_lines(page).into_iter().next()
 }
 
-fn now(number: usize, block: &Block) -> Option<Stop> {
+fn current_row(number: usize, block: &Block) -> Option<LineSelection> {
     match block {
         Block::Table(table) => {
-            let place = table.rows.iter().position(|row| row.now)?;
-            Some(Stop::of(table.rows[place].target.as_ref(), number, place))
+            let index = table.rows.iter().position(|row| row.now)?;
+            Some(LineSelection::of(table.rows[index].target.as_ref(), number, index))
         }
         Block::Passages(passages) => {
-            let place = passages.iter().position(|passage| passage.now)?;
-            let passage = &passages[place];
+            let index = passages.iter().position(|passage| passage.now)?;
+            let passage = &passages[index];
             let head = usize::from(passage.target.is_none() && passage.at.is_empty());
-            Some(Stop::of(passage.target.as_ref(), number, paragraph(place, head)))
+            Some(LineSelection::of(
+                passage.target.as_ref(),
+                number,
+                paragraph_line_index(index, head),
+            ))
         }
         Block::Lanes(lanes) => {
-            let place = lanes.arrows.len().checked_sub(1)?;
-            Some(Stop::of(lanes.arrows[place].target.as_ref(), number, place))
+            let index = lanes.arrows.len().checked_sub(1)?;
+            Some(LineSelection::of(lanes.arrows[index].target.as_ref(), number, index))
         }
-        Block::Picture(picture) => picture.focus().cloned().map(Stop::On),
+        Block::Picture(picture) => picture.focus().cloned().map(LineSelection::On),
         Block::Heading(_)
         | Block::Prose(_)
         | Block::Pairs(_)
@@ -136,13 +144,13 @@ fn now(number: usize, block: &Block) -> Option<Stop> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::dashboard::page_model::{Row, Table, Text};
+    use crate::dashboard::page_model::{PageRow, Table, Text};
     use crate::kernel::SimTime;
 
     #[test]
-    fn repeated_targets_are_one_stop_and_the_row_of_the_moment_comes_first() {
+    fn duplicate_targets_are_merged_and_the_current_row_is_the_default() {
         let moment = |secs| Some(Target::Moment(SimTime::from_secs(secs)));
-        let row = |target, now| Row { target, cells: vec![Text::plain("x")], now };
+        let row = |target, now| PageRow { target, cells: vec![Text::plain("x")], now };
         let rows = vec![
             row(moment(1), false),
             row(moment(2), true),
@@ -154,9 +162,9 @@ mod tests {
             title: Text::default(),
             blocks: vec![Block::Prose(vec![Text::plain("a")]), Block::Table(table)],
         };
-        let all = stops(&page);
-        assert_eq!(all.len(), 4);
-        assert_eq!(all[3], Stop::Line(1, 3));
-        assert_eq!(first_stop(&page).as_ref(), Some(&all[2]));
+        let lines = selectable_lines(&page);
+        assert_eq!(lines.len(), 4);
+        assert_eq!(lines[3], LineSelection::Line(1, 3));
+        assert_eq!(default_selection(&page).as_ref(), Some(&lines[2]));
     }
 }

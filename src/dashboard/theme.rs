@@ -1,12 +1,11 @@
 //! Themes: the style of each text role.
 //!
-//! A theme gives a role a colour and weight; the sign and the word that go with every state stand
-//! in the text already, so that the monochrome theme loses nothing. The colours are those of the
-//! fixed part of the 256-colour palette (16 to 255), whose values every terminal shares; so their
-//! contrast can be computed, and a test does.
+//! A theme gives each role a colour and a weight. The text already includes each state's icon and label, so
+//! the monochrome theme loses no information. Colours come from the fixed part of the 256-colour palette (16
+//! to 255), which is the same in every terminal, so a test can check their contrast.
 //!
-//! Blue, orange and grey differ for every common kind of colour blindness; red and green alone never
-//! tell two states apart.
+//! Blue, orange and grey are distinguishable with every common kind of colour blindness. No two states differ
+//! only by red and green.
 //!
 //! Source: WCAG 2.2, success criteria 1.4.3 (4.5:1) and 1.4.6 (7:1); xterm's 256-colour table.
 
@@ -14,37 +13,34 @@ use ratatui::style::{Color, Modifier, Style};
 
 use crate::texts::Pair;
 
-use super::color_palette::{BLACK, DARK, Inks, LIGHT, SIXTEEN};
+use super::color_palette::{BLACK, DARK, LIGHT, Palette, SIXTEEN};
 use super::page_model::Role;
 
-/// What roles look like.
+/// The styles of the text roles.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Theme {
-    /// Its name for the command line and the palette.
+    /// The name used on the command line and in the palette.
     pub id: &'static str,
-    /// Its name for people.
+    /// The display name.
     pub name: Pair,
-    /// The ground; none leaves the terminal's own colours.
-    ground: Option<u8>,
+    /// `None` keeps the terminal's default colours.
+    background: Option<u8>,
     /// Ordinary text.
     text: u8,
     /// Less important text.
     faint: u8,
-    /// Headings and numbers to notice.
+    /// Headings and highlighted numbers.
     accent: u8,
-    /// Works.
     good: u8,
-    /// Waits, starts.
+    /// Waiting and starting states.
     waiting: u8,
-    /// Take care.
     warning: u8,
-    /// Broken.
     bad: u8,
-    /// Leads, is marked.
+    /// Leaders and bookmarks.
     special: u8,
-    /// The colours of the picture; none draws it with weight and frames alone.
-    pub inks: Option<Inks>,
-    /// Contrast that it promises, in tenths.
+    /// The picture's palette. With `None`, pictures use only bold text and borders.
+    pub inks: Option<Palette>,
+    /// The guaranteed contrast ratio, in tenths.
     pub promises: u32,
 }
 
@@ -55,60 +51,63 @@ const fn pair(tr: &'static str, en: &'static str) -> Pair {
 /// All themes; the first is the default, the last is for terminals without colours.
 #[rustfmt::skip]
 pub const THEMES: &[Theme] = &[
-    Theme { id: "koyu", name: pair("koyu", "dark"), ground: Some(233), text: 253, faint: 246, accent: 117, good: 75, waiting: 250, warning: 215, bad: 210, special: 222, inks: Some(DARK), promises: 45 },
-    Theme { id: "açık", name: pair("açık", "light"), ground: Some(231), text: 235, faint: 241, accent: 25, good: 26, waiting: 240, warning: 130, bad: 124, special: 90, inks: Some(LIGHT), promises: 45 },
-    Theme { id: "yüksek-karşıtlık", name: pair("yüksek karşıtlık", "high contrast"), ground: Some(16), text: 231, faint: 252, accent: 123, good: 117, waiting: 254, warning: 220, bad: 217, special: 228, inks: Some(BLACK), promises: 70 },
-    Theme { id: "renk-körü", name: pair("renk körü", "colour-blind"), ground: Some(16), text: 255, faint: 248, accent: 153, good: 75, waiting: 251, warning: 214, bad: 209, special: 229, inks: Some(BLACK), promises: 45 },
-    Theme { id: "16-renk", name: pair("16 renk", "16 colours"), ground: Some(16), text: 252, faint: 248, accent: 123, good: 123, waiting: 252, warning: 227, bad: 210, special: 227, inks: Some(SIXTEEN), promises: 45 },
-    Theme { id: "tek-renk", name: pair("tek renk", "monochrome"), ground: None, text: 0, faint: 0, accent: 0, good: 0, waiting: 0, warning: 0, bad: 0, special: 0, inks: None, promises: 0 },
+    Theme { id: "koyu", name: pair("koyu", "dark"), background: Some(233), text: 253, faint: 246, accent: 117, good: 75, waiting: 250, warning: 215, bad: 210, special: 222, inks: Some(DARK), promises: 45 },
+    Theme { id: "açık", name: pair("açık", "light"), background: Some(231), text: 235, faint: 241, accent: 25, good: 26, waiting: 240, warning: 130, bad: 124, special: 90, inks: Some(LIGHT), promises: 45 },
+    Theme { id: "yüksek-karşıtlık", name: pair("yüksek karşıtlık", "high contrast"), background: Some(16), text: 231, faint: 252, accent: 123, good: 117, waiting: 254, warning: 220, bad: 217, special: 228, inks: Some(BLACK), promises: 70 },
+    Theme { id: "renk-körü", name: pair("renk körü", "colour-blind"), background: Some(16), text: 255, faint: 248, accent: 153, good: 75, waiting: 251, warning: 214, bad: 209, special: 229, inks: Some(BLACK), promises: 45 },
+    Theme { id: "16-renk", name: pair("16 renk", "16 colours"), background: Some(16), text: 252, faint: 248, accent: 123, good: 123, waiting: 252, warning: 227, bad: 210, special: 227, inks: Some(SIXTEEN), promises: 45 },
+    Theme { id: "tek-renk", name: pair("tek renk", "monochrome"), background: None, text: 0, faint: 0, accent: 0, good: 0, waiting: 0, warning: 0, bad: 0, special: 0, inks: None, promises: 0 },
 ];
 
 impl Theme {
-    /// The theme of that name; letters of ASCII do, and the English name too.
+    /// Finds a theme by name. Also accepts the ASCII spelling and the English name.
     #[must_use]
     pub fn named(name: &str) -> Option<&'static Theme> {
-        let plain = |word: &str| crate::texts::fold(word).replace(['-', ' '], "");
-        let wanted = plain(name);
-        let known = |theme: &&Theme| plain(theme.id) == wanted || plain(theme.name.en) == wanted;
-        THEMES.iter().find(known)
+        let normalize = |word: &str| crate::texts::fold(word).replace(['-', ' '], "");
+        let query = normalize(name);
+        let matches =
+            |theme: &&Theme| normalize(theme.id) == query || normalize(theme.name.en) == query;
+        THEMES.iter().find(matches)
     }
 
-    /// The one with the highest contrast.
+    /// The theme with the highest contrast.
     #[must_use]
     pub fn projected() -> &'static Theme {
         THEMES.iter().max_by_key(|theme| theme.promises).unwrap_or(&THEMES[0])
     }
 
-    /// The one for terminals with sixteen colours.
+    /// The theme for terminals with 16 colours.
     #[must_use]
     pub fn basic() -> &'static Theme {
         &THEMES[THEMES.len() - 2]
     }
 
-    /// The one without colours.
+    /// The theme without colours.
     #[must_use]
     pub fn monochrome() -> &'static Theme {
         &THEMES[THEMES.len() - 1]
     }
 
-    /// The one after this.
+    /// The next theme, wrapping around.
     #[must_use]
     pub fn next(&self) -> &'static Theme {
-        let place = THEMES.iter().position(|theme| theme == self).unwrap_or(0);
-        &THEMES[(place + 1) % THEMES.len()]
+        let index = THEMES.iter().position(|theme| theme == self).unwrap_or(0);
+        &THEMES[(index + 1) % THEMES.len()]
     }
 
-    /// Whether it has colours.
+    /// Whether the theme uses colours.
     #[must_use]
     pub fn has_colours(&self) -> bool {
-        self.ground.is_some()
+        self.background.is_some()
     }
 
-    /// The style of everything that is not written upon.
+    /// The style of empty cells.
     #[must_use]
     pub fn ground(&self) -> Style {
-        match self.ground {
-            Some(ground) => Style::new().bg(Color::Indexed(ground)).fg(Color::Indexed(self.text)),
+        match self.background {
+            Some(background) => {
+                Style::new().bg(Color::Indexed(background)).fg(Color::Indexed(self.text))
+            }
             None => Style::new(),
         }
     }
@@ -116,14 +115,14 @@ impl Theme {
     /// The style of a role.
     #[must_use]
     pub fn style(&self, role: Role) -> Style {
-        let style = self.ground().add_modifier(weight(role));
-        match (self.ground, self.colour(role)) {
+        let style = self.ground().add_modifier(role_modifier(role));
+        match (self.background, self.colour(role)) {
             (Some(_), colour) => style.fg(Color::Indexed(colour)),
             (None, _) => style,
         }
     }
 
-    /// The style of what is chosen: the same, the other way round, so that it shows in every theme.
+    /// The style of a selection. Reverse video makes it visible in every theme.
     #[must_use]
     pub fn chosen(&self, role: Role) -> Style {
         self.style(role).add_modifier(Modifier::REVERSED)
@@ -143,8 +142,8 @@ impl Theme {
     }
 }
 
-/// Weight carries what colour carries, for eyes and terminals without it.
-fn weight(role: Role) -> Modifier {
+/// Bold and underline convey the role when colour is unavailable.
+fn role_modifier(role: Role) -> Modifier {
     match role {
         Role::Strong | Role::Title | Role::Key | Role::Bad | Role::Leader => Modifier::BOLD,
         Role::Warning | Role::Changed => Modifier::BOLD,
@@ -161,15 +160,15 @@ fn weight(role: Role) -> Modifier {
     }
 }
 
-/// Red, green and blue of a colour of the fixed palette.
+/// The RGB value of a colour in the fixed palette.
 #[must_use]
 pub fn rgb(index: u8) -> (u8, u8, u8) {
     const STEPS: [u8; 6] = [0, 95, 135, 175, 215, 255];
     match index {
         0..16 => (0, 0, 0),
         16..232 => {
-            let place = usize::from(index - 16);
-            (STEPS[place / 36], STEPS[place / 6 % 6], STEPS[place % 6])
+            let index = usize::from(index - 16);
+            (STEPS[index / 36], STEPS[index / 6 % 6], STEPS[index % 6])
         }
         232.. => {
             let grey = 8 + 10 * (index - 232);
@@ -215,26 +214,26 @@ mod tests {
         0.2126 * part(red) + 0.7152 * part(green) + 0.0722 * part(blue)
     }
 
-    fn contrast(one: u8, other: u8) -> f64 {
-        let (one, other) = (luminance(one), luminance(other));
-        (one.max(other) + 0.05) / (one.min(other) + 0.05)
+    fn contrast(first: u8, second: u8) -> f64 {
+        let (first, second) = (luminance(first), luminance(second));
+        (first.max(second) + 0.05) / (first.min(second) + 0.05)
     }
 
     #[test]
-    fn every_colour_of_every_theme_can_be_read() {
+    fn all_theme_colours_meet_their_contrast_ratio() {
         assert!((contrast(16, 231) - 21.0).abs() < 0.1);
         for theme in THEMES.iter().filter(|theme| theme.has_colours()) {
-            let ground = theme.ground.expect("a ground");
+            let background = theme.background.expect("a ground");
             for role in ROLES {
-                let found = contrast(theme.colour(*role), ground);
-                let wanted = f64::from(theme.promises) / 10.0;
-                assert!(found >= wanted, "{} {role:?}: {found:.1}", theme.id);
+                let ratio = contrast(theme.colour(*role), background);
+                let required = f64::from(theme.promises) / 10.0;
+                assert!(ratio >= required, "{} {role:?}: {ratio:.1}", theme.id);
             }
         }
     }
 
     #[test]
-    fn colours_are_of_the_fixed_palette_and_the_choice_shows_without_them() {
+    fn themes_use_the_fixed_palette_and_reverse_the_selection() {
         for theme in THEMES {
             for role in ROLES {
                 let style = theme.style(*role);
@@ -245,7 +244,7 @@ mod tests {
                 assert!(theme.chosen(*role).add_modifier.contains(Modifier::REVERSED));
             }
         }
-        assert_eq!(Theme::monochrome().ground, None);
+        assert_eq!(Theme::monochrome().background, None);
     }
 
     #[test]

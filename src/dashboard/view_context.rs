@@ -5,38 +5,40 @@ use crate::observe::{Fact, Observation, What};
 use crate::texts::{Lang, fold};
 use crate::wire::Note;
 
-use super::page_model::{Target, Tier};
+use super::page_model::{SizeTier, Target};
 
-/// What a view may look at; it can change nothing of it.
+#[doc(hidden)]
+pub use crate::aliases::view_context::*;
+
+/// The read-only input of a view.
 #[derive(Clone, Copy, Debug)]
-pub struct Scene<'a> {
+pub struct ViewContext<'a> {
     /// The run at the cursor: its plan, its actors.
     pub run: &'a Run,
-    /// What was seen up to the cursor.
+    /// The observation up to the cursor.
     pub seen: &'a Observation,
-    /// What was seen up to the furthest moment that was played, for what needs the future
-    /// (the timeline, "how does it go on?").
+    /// The observation up to the furthest simulated time, for views that look ahead, such as the timeline.
     pub known: &'a Observation,
-    /// The language.
+    /// The language of the user interface.
     pub lang: Lang,
-    /// Letters and signs of ASCII only.
+    /// Whether to use ASCII characters only.
     pub ascii: bool,
     /// The size of the screen.
-    pub tier: Tier,
-    /// The line that is chosen in this view.
+    pub tier: SizeTier,
+    /// The selected item in this view.
     pub chosen: Option<&'a Target>,
-    /// What was opened with Enter: the view shows the inside of this.
+    /// The item opened with Enter, whose details the view shows.
     pub inside: Option<&'a Target>,
-    /// It is shown as YAML.
+    /// Whether the open item is shown as YAML.
     pub raw: bool,
-    /// What is let through.
-    pub filter: &'a Filter,
-    /// An exercise asks what the scenario's own bookmarks would answer.
+    /// The filter for the view's lines.
+    pub filter: &'a TextFilter,
+    /// Whether an exercise has open questions that the scenario's bookmarks would answer.
     pub asks: bool,
 }
 
-impl Scene<'_> {
-    /// Whether a fact is not told, since its name would answer what is asked.
+impl ViewContext<'_> {
+    /// Whether a fact is hidden because its name would reveal an answer.
     #[must_use]
     pub fn hides(&self, fact: &Fact) -> bool {
         self.asks && matches!(fact.what, What::Noted(Note::Bookmark(_)))
@@ -45,19 +47,19 @@ impl Scene<'_> {
 
 /// A filter of lines: words that must (or, with `!`, must not) be in them.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Filter {
-    /// As it was typed; empty lets everything through.
+pub struct TextFilter {
+    /// The user's input. An empty filter matches everything.
     pub text: String,
 }
 
-impl Filter {
-    /// Whether it lets everything through.
+impl TextFilter {
+    /// Whether the filter matches everything.
     #[must_use]
     pub fn is_empty(&self) -> bool {
         self.text.trim().is_empty()
     }
 
-    /// Whether a line with these letters is let through.
+    /// Whether `line` matches the filter.
     ///
     /// All words must be found, in any order; `!word` must not be found. Case and Turkish letters
     /// do not matter.
@@ -66,7 +68,7 @@ impl Filter {
         let line = fold(line);
         self.text.split_whitespace().all(|word| match word.strip_prefix('!') {
             Some("") => true,
-            Some(unwanted) => !line.contains(&fold(unwanted)),
+            Some(excluded) => !line.contains(&fold(excluded)),
             None => line.contains(&fold(word)),
         })
     }
@@ -77,11 +79,11 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_filter_wants_all_words_and_none_of_the_unwanted() {
-        let filter = Filter { text: "düğüm !n3".to_owned() };
+    fn filter_requires_all_words_and_rejects_negated_ones() {
+        let filter = TextFilter { text: "düğüm !n3".to_owned() };
         assert!(filter.lets_through("n2 adlı DÜĞÜM"));
         assert!(!filter.lets_through("n3 adlı düğüm"));
         assert!(!filter.lets_through("pod web-1"));
-        assert!(Filter::default().lets_through("anything"));
+        assert!(TextFilter::default().lets_through("anything"));
     }
 }

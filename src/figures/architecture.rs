@@ -1,8 +1,10 @@
 //! The architecture diagram: the components of the control plane and of each node, and who talks to whom.
 
 use crate::cluster::Role;
-use crate::dashboard::picture::{Cluster, Fault, Layer, Node, Picture, Process, Topic};
-use crate::dashboard::view_context::Scene;
+use crate::dashboard::picture::{
+    ClusterPicture, Layer, LayerKind, MachineFault, NodeView, Picture, ProcessView,
+};
+use crate::dashboard::view_context::ViewContext;
 use crate::dashboard::views::figure_models;
 use crate::texts::Key as _;
 use crate::texts::figures::FigureLabel as W;
@@ -16,9 +18,9 @@ pub(super) const KIND: Kind =
 /// The height of a process.
 const BOX: i32 = 38;
 
-fn draw(canvas: &mut Canvas, scene: &Scene<'_>, spec: &Spec) -> Drawn {
-    let topic = spec.topic(scene.lang).ok().filter(|own| *own == Topic::Components);
-    let Some(cluster) = figure_models::cluster(scene, topic.unwrap_or_default()) else {
+fn draw(canvas: &mut Canvas, scene: &ViewContext<'_>, spec: &Spec) -> Drawn {
+    let topic = spec.topic(scene.lang).ok().filter(|own| *own == LayerKind::Components);
+    let Some(cluster) = figure_models::cluster_model(scene, topic.unwrap_or_default()) else {
         return Drawn::default();
     };
     let all = figure_models::processes(scene, spec.trail());
@@ -43,23 +45,24 @@ fn draw(canvas: &mut Canvas, scene: &Scene<'_>, spec: &Spec) -> Drawn {
     drawn
 }
 
-fn story(canvas: &mut Canvas, cluster: &Cluster, top: i32) -> i32 {
-    let birth = if let Layer::Components(own) = &cluster.layer { own.birth.as_ref() } else { None };
+fn story(canvas: &mut Canvas, cluster: &ClusterPicture, top: i32) -> i32 {
+    let birth =
+        if let Layer::Components(own) = &cluster.layer { own.startup.as_ref() } else { None };
     let end = birth.map_or(top, |birth| parts::birth(canvas, birth, top));
     parts::waiting(canvas, cluster, end)
 }
 
 /// A process of the control plane and its state.
-fn sentence(canvas: &Canvas, own: &Process) -> Option<String> {
+fn sentence(canvas: &Canvas, own: &ProcessView) -> Option<String> {
     let is_central =
         matches!(own.role, Role::ApiServer(_) | Role::Scheduler(_) | Role::Controllers(_));
-    let state = if own.runs { W::Runs } else { W::Stopped }.text(canvas.lang);
+    let state = if own.is_running { W::Runs } else { W::Stopped }.text(canvas.lang);
     is_central.then(|| format!("{} ({}): {state}", parts::name_of(own, canvas.lang), own.machine))
 }
 
 /// The connection from a process to its partner, with the last message in each direction.
-pub(super) fn wire(canvas: &mut Canvas, own: &Process, is_open: bool, [from, to]: [Point; 2]) {
-    let works = own.runs && is_open;
+pub(super) fn wire(canvas: &mut Canvas, own: &ProcessView, is_open: bool, [from, to]: [Point; 2]) {
+    let works = own.is_running && is_open;
     canvas.open(if works { Tone::Plain } else { Tone::Lost }, None);
     canvas.line(if works { "wire" } else { "gap" }, from, to);
     canvas.close();
@@ -75,7 +78,7 @@ pub(super) fn wire(canvas: &mut Canvas, own: &Process, is_open: bool, [from, to]
 }
 
 /// kubectl and the control plane node; gives the API server's place, and whether it runs.
-fn control_plane(canvas: &mut Canvas, all: &[Process], place: Rect) -> (Rect, bool) {
+fn control_plane(canvas: &mut Canvas, all: &[ProcessView], place: Rect) -> (Rect, bool) {
     let lang = canvas.lang;
     let hub = place.inset(6).row(place.bottom() - 50, 42);
     let Some(api) = parts::of_control_plane(all, |role| matches!(role, Role::ApiServer(_))) else {
@@ -104,27 +107,32 @@ fn control_plane(canvas: &mut Canvas, all: &[Process], place: Rect) -> (Rect, bo
     let cells = Rect::new(x, place.y + 46, most, 42).columns(3, if canvas.narrow { 4 } else { 16 });
     for ((role, note), cell) in roles.into_iter().zip(cells) {
         let Some(own) = parts::of_control_plane(all, role) else { continue };
-        wire(canvas, own, api.runs, [(cell.middle(), cell.bottom()), (cell.middle(), hub.y)]);
+        wire(canvas, own, api.is_running, [(cell.middle(), cell.bottom()), (cell.middle(), hub.y)]);
         parts::process(canvas, cell, own, note.text(lang));
     }
     if let Some(kubectl) = all.iter().find(|own| own.role == Role::Kubectl) {
         let own = Rect::new(canvas.page.x, canvas.page.y, 84, 28);
-        wire(canvas, kubectl, api.runs, [(place.x + 15, own.bottom()), (place.x + 15, hub.y)]);
+        wire(
+            canvas,
+            kubectl,
+            api.is_running,
+            [(place.x + 15, own.bottom()), (place.x + 15, hub.y)],
+        );
         canvas.rect("box", own);
         canvas.text("m", (own.middle(), own.y + 18), own.w, "kubectl");
     }
     parts::process(canvas, hub, api, W::Hub.text(lang));
-    (hub, api.runs)
+    (hub, api.is_running)
 }
 
 /// A worker node: the kubelet and kube-proxy talk to the API server, and the kubelet to the runtime.
 fn worker(
     canvas: &mut Canvas,
-    scene: &Scene<'_>,
-    (node, all): (&Node, &[Process]),
+    scene: &ViewContext<'_>,
+    (node, all): (&NodeView, &[ProcessView]),
     (place, (hub, api_runs)): (Rect, (Rect, bool)),
 ) {
-    let is_special = machines::is_down(node) || node.fault == Some(Fault::Cut);
+    let is_special = machines::is_down(node) || node.fault == Some(MachineFault::Cut);
     let status = machines::status(canvas, node);
     let note = match status {
         _ if is_special => machines::trouble(canvas, node),
@@ -139,7 +147,7 @@ fn worker(
     let find = |is_it: fn(Role) -> bool| {
         all.iter().find(|own| own.machine == node.name && is_it(own.role))
     };
-    let is_open = api_runs && node.fault != Some(Fault::Cut);
+    let is_open = api_runs && node.fault != Some(MachineFault::Cut);
     let (left, right) = (place.x + 36, place.right() - 8);
     if !canvas.narrow {
         canvas.text("q", (place.x + 46, place.y + 19), 100, W::Worker.text(canvas.lang));
@@ -153,7 +161,7 @@ fn worker(
     }
     let manager = find(|role| matches!(role, Role::Kubelet(_)));
     if let Some(own) = find(|role| matches!(role, Role::Runtime(_))) {
-        let is_managed = manager.is_some_and(|own| own.runs);
+        let is_managed = manager.is_some_and(|own| own.is_running);
         wire(canvas, own, is_managed, [(left, runtime.y), (left, kubelet.bottom())]);
         parts::process(canvas, runtime, own, "");
     }
@@ -163,7 +171,7 @@ fn worker(
     }
     canvas.open(Tone::Warning, Some(fault_controls::uplink(canvas, scene, node)));
     canvas.rect("hit", Rect::new(left - 22, place.y - 32, 44, 32));
-    if node.fault == Some(Fault::Cut) {
+    if node.fault == Some(MachineFault::Cut) {
         canvas.scissors((left, place.y - 16));
     }
     canvas.close();

@@ -2,7 +2,7 @@
 
 use std::fmt::Write as _;
 
-use crate::dashboard::picture::State;
+use crate::dashboard::picture::ElementState;
 use crate::texts::Lang;
 pub(super) use crate::texts::escaping::escape_xml as escape;
 
@@ -81,13 +81,13 @@ pub(super) enum Tone {
 }
 
 impl Tone {
-    pub(super) const fn of(state: State) -> Tone {
+    pub(super) const fn of(state: ElementState) -> Tone {
         match state {
-            State::Well => Tone::Well,
-            State::Idle => Tone::Off,
-            State::Starting => Tone::Coming,
-            State::Degraded => Tone::Warning,
-            State::Broken | State::Lost => Tone::Lost,
+            ElementState::Well => Tone::Well,
+            ElementState::Idle => Tone::Off,
+            ElementState::Starting => Tone::Coming,
+            ElementState::Degraded => Tone::Warning,
+            ElementState::Broken | ElementState::Lost => Tone::Lost,
         }
     }
 

@@ -3,8 +3,8 @@
 use std::fmt::Write as _;
 
 use crate::cluster::Role;
-use crate::dashboard::picture::{Curve, Picture, Plot, Subject, Topic};
-use crate::dashboard::view_context::Scene;
+use crate::dashboard::picture::{LayerKind, Picture, Plot, PlotKind, StepCurve};
+use crate::dashboard::view_context::ViewContext;
 use crate::dashboard::views::figure_models;
 use crate::kernel::SimTime;
 use crate::narration::number_format;
@@ -45,9 +45,9 @@ impl Axes {
     }
 
     /// A curve as a path of steps, from the left edge to the present.
-    fn steps(self, curve: &Curve) -> String {
+    fn steps(self, curve: &StepCurve) -> String {
         let [from, now, _] = self.times;
-        let mut y = self.y(curve.at(SimTime::from_nanos(from * 1_000_000)).unwrap_or(0));
+        let mut y = self.y(curve.value_at(SimTime::from_nanos(from * 1_000_000)).unwrap_or(0));
         let mut path = format!("M{} {y}", self.place.x);
         for (at, value) in curve.points.iter().filter(|(at, _)| millis(*at) > from) {
             let next = value.map_or(y, |value| self.y(value));
@@ -65,9 +65,9 @@ fn millis(at: SimTime) -> u64 {
     at.as_nanos() / 1_000_000
 }
 
-fn draw(canvas: &mut Canvas, scene: &Scene<'_>, spec: &Spec) -> Drawn {
-    let mut chart = figure_models::chart(scene);
-    let cluster = figure_models::cluster(scene, Topic::Machines).unwrap_or_default();
+fn draw(canvas: &mut Canvas, scene: &ViewContext<'_>, spec: &Spec) -> Drawn {
+    let mut chart = figure_models::chart_model(scene);
+    let cluster = figure_models::cluster_model(scene, LayerKind::Machines).unwrap_or_default();
     let (lang, page) = (canvas.lang, canvas.page);
     let all = figure_models::processes(scene, spec.trail());
     let controllers = parts::of_control_plane(&all, |role| matches!(role, Role::Controllers(_)));
@@ -94,8 +94,11 @@ fn draw(canvas: &mut Canvas, scene: &Scene<'_>, spec: &Spec) -> Drawn {
     let mut axes = Axes { place: Rect::new(44, 44, page.right() - 46, 0), times, top: 1 };
     for own in chart.plots.iter().take(PLOTS_MAX) {
         let head = if canvas.narrow { 50 } else { 34 };
-        axes =
-            Axes { place: axes.place.row(axes.place.bottom() + head, PLOT), top: own.top(), times };
+        axes = Axes {
+            place: axes.place.row(axes.place.bottom() + head, PLOT),
+            top: own.axis_max(),
+            times,
+        };
         plot(canvas, own, axes);
     }
     let mut y = axes.place.bottom() + 17;
@@ -104,9 +107,9 @@ fn draw(canvas: &mut Canvas, scene: &Scene<'_>, spec: &Spec) -> Drawn {
     {
         canvas.text(class, (axes.x(at), y), 80, &format!("{} s", at / 1_000));
     }
-    let is_stopped = controllers.is_some_and(|own| !own.runs);
+    let is_stopped = controllers.is_some_and(|own| !own.is_running);
     if let Some(formula) = chart.formula.as_ref().filter(|_| !is_stopped) {
-        y = canvas.lines("", (page.x, y + 24), page.w, &formula.sentence()) - 12;
+        y = canvas.lines("", (page.x, y + 24), page.w, &formula.to_sentence()) - 12;
     }
     // The autoscaler's last decision is no news when nobody decides any more.
     if is_stopped || cluster.shut.is_some() {
@@ -118,13 +121,13 @@ fn draw(canvas: &mut Canvas, scene: &Scene<'_>, spec: &Spec) -> Drawn {
 fn plot(canvas: &mut Canvas, plot: &Plot, axes: Axes) {
     let (place, page, now) = (axes.place, canvas.page, axes.x(axes.times[1]));
     let value = plot.actual.points.last().and_then(|(_, value)| *value);
-    let is_over = plot.subject == Subject::Usage && plot.rule.as_ref().map(|own| own.0) < value;
+    let is_over = plot.subject == PlotKind::Usage && plot.rule.as_ref().map(|own| own.0) < value;
     let tone = match plot.subject {
-        Subject::Losses => Tone::Lost,
-        Subject::Requests | Subject::Usage | Subject::Pods if is_over => Tone::Warning,
-        Subject::Requests | Subject::Usage | Subject::Pods => Tone::Well,
+        PlotKind::Losses => Tone::Lost,
+        PlotKind::Requests | PlotKind::Usage | PlotKind::Pods if is_over => Tone::Warning,
+        PlotKind::Requests | PlotKind::Usage | PlotKind::Pods => Tone::Well,
     };
-    let labels = [Some(&plot.actual), plot.wanted.as_ref()].into_iter().flatten();
+    let labels = [Some(&plot.actual), plot.desired.as_ref()].into_iter().flatten();
     let label = labels.map(|own| own.label.as_str()).collect::<Vec<_>>().join(" · ");
     let label = if is_over { format!("▲ {label}") } else { label };
     canvas.open(tone, None);
@@ -136,14 +139,19 @@ fn plot(canvas: &mut Canvas, plot: &Plot, axes: Axes) {
         canvas.text("e c", (page.right(), place.y - 10), page.w / 2, &label);
     }
     canvas.rect("band", place);
-    canvas.text("e q", (place.x - 4, place.y + 11), 40, &plot.unit.words(canvas.lang, axes.top));
+    canvas.text(
+        "e q",
+        (place.x - 4, place.y + 11),
+        40,
+        &plot.unit.format_value(canvas.lang, axes.top),
+    );
     canvas.text("e q", (place.x - 4, place.bottom()), 40, "0");
     let steps = axes.steps(&plot.actual);
     canvas.path("area", &format!("{steps}V{}H{}z", place.bottom(), place.x));
     canvas.path("pen", &steps);
     canvas.circle("ink", (now, axes.y(value.unwrap_or(0))), 4);
     canvas.close();
-    if let Some(wanted) = &plot.wanted {
+    if let Some(wanted) = &plot.desired {
         canvas.path("gap", &axes.steps(wanted));
     }
     if let Some((value, label)) = &plot.rule {

@@ -2,8 +2,8 @@
 
 use crate::cluster::Role;
 use crate::dashboard::page_model::Target;
-use crate::dashboard::picture::{Fault, Node, Process};
-use crate::dashboard::view_context::Scene;
+use crate::dashboard::picture::{MachineFault, NodeView, ProcessView};
+use crate::dashboard::view_context::ViewContext;
 use crate::narration::fact_sentence;
 use crate::texts::Key as _;
 use crate::texts::figures::FigureControl as W;
@@ -36,14 +36,14 @@ pub(super) fn power(key: &str, label: String, target: &str, is_down: bool) -> Br
     Break::new(key, label, format!("{verb}({target})"), is_down)
 }
 
-pub(super) fn node(canvas: &Canvas, node: &Node) -> Break {
-    let (name, is_down) = (node.name.as_str(), node.fault == Some(Fault::Dead));
+pub(super) fn node(canvas: &Canvas, node: &NodeView) -> Break {
+    let (name, is_down) = (node.name.as_str(), node.fault == Some(MachineFault::Dead));
     let label = if is_down { W::Revive } else { W::Kill }.fill(canvas.lang, &[("name", name)]);
     power(&format!("node:{name}"), label, &format!("node({name:?})"), is_down)
 }
 
 /// Stops or starts a process, which the reader knows as `called`.
-pub(super) fn process(canvas: &Canvas, process: &Process, called: &str) -> Option<Break> {
+pub(super) fn process(canvas: &Canvas, process: &ProcessView, called: &str) -> Option<Break> {
     let machine = process.machine.as_str();
     let target = match process.role {
         Role::ApiServer(number) => format!("apiserver({})", number + 1),
@@ -61,8 +61,13 @@ pub(super) fn process(canvas: &Canvas, process: &Process, called: &str) -> Optio
         | Role::Authorizer
         | Role::Cloud => return None,
     };
-    let label = if process.runs { W::Stop } else { W::Start };
-    Some(power(&process.name, label.fill(canvas.lang, &[("name", called)]), &target, !process.runs))
+    let label = if process.is_running { W::Stop } else { W::Start };
+    Some(power(
+        &process.name,
+        label.fill(canvas.lang, &[("name", called)]),
+        &target,
+        !process.is_running,
+    ))
 }
 
 /// Cuts the network between two lists of targets, or heals it.
@@ -81,15 +86,15 @@ pub(super) fn link(canvas: &Canvas, name: &str, [a, b]: [&str; 2], is_cut: bool)
 }
 
 /// The link between a node and the control plane.
-pub(super) fn uplink(canvas: &Canvas, scene: &Scene<'_>, node: &Node) -> Break {
+pub(super) fn uplink(canvas: &Canvas, scene: &ViewContext<'_>, node: &NodeView) -> Break {
     let planes = 1..=scene.seen.directory.counts().control_planes;
     let planes: Vec<String> = planes.map(|number| format!("control_plane({number})")).collect();
     let own = format!("node({:?})", node.name.as_str());
-    link(canvas, &node.name, [&own, &planes.join(", ")], node.fault == Some(Fault::Cut))
+    link(canvas, &node.name, [&own, &planes.join(", ")], node.fault == Some(MachineFault::Cut))
 }
 
 /// Deletes a pod that the API server still has. The first one is also offered under the key `pod`.
-pub(super) fn pod(canvas: &mut Canvas, scene: &Scene<'_>, target: &Target) -> Option<Break> {
+pub(super) fn pod(canvas: &mut Canvas, scene: &ViewContext<'_>, target: &Target) -> Option<Break> {
     let Target::Object(kind @ crate::api::Kind::Pod, key) = target else { return None };
     scene.seen.model.get(*kind, key).filter(|own| !own.meta().is_terminating())?;
     let step = format!("delete({:?})", fact_sentence::object(*kind, key));

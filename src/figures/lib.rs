@@ -52,7 +52,7 @@ pub use requests::Figures;
 pub use spec::{Spec, Switch, TimedStep};
 
 use crate::dashboard::picture::Headline;
-use crate::dashboard::view_context::Scene;
+use crate::dashboard::view_context::ViewContext;
 use crate::scenario::plan::Plan;
 
 /// A kind of figure.
@@ -62,7 +62,7 @@ struct Kind {
     view: &'static str,
     /// Whether a scenario's cluster can be drawn this way, on a phone too.
     fits: fn(&Plan) -> bool,
-    draw: fn(&mut canvas::Canvas, &Scene<'_>, &Spec) -> Drawn,
+    draw: fn(&mut canvas::Canvas, &ViewContext<'_>, &Spec) -> Drawn,
 }
 
 /// What a kind says about the picture that it has drawn.

@@ -1,7 +1,7 @@
 //! A node in a figure: what Kubernetes believes of it, its link to the control plane, and its machine.
 
-use crate::dashboard::picture::{Belief, Cluster, Fault, Node};
-use crate::dashboard::view_context::Scene;
+use crate::dashboard::picture::{ClusterPicture, MachineFault, NodeView, ReportedStatus};
+use crate::dashboard::view_context::ViewContext;
 use crate::scenario::plan::Plan;
 use crate::texts::Key as _;
 use crate::texts::dashboard::views::cluster_picture::Label;
@@ -27,28 +27,28 @@ pub(super) fn fits_with_one_control_plane(plan: &Plan) -> bool {
 }
 
 /// One column for each node.
-pub(super) fn columns(canvas: &Canvas, cluster: &Cluster, area: Rect) -> Vec<Rect> {
+pub(super) fn columns(canvas: &Canvas, cluster: &ClusterPicture, area: Rect) -> Vec<Rect> {
     area.columns(cluster.nodes().count(), if canvas.narrow { 6 } else { 16 }).collect()
 }
 
-pub(super) fn is_down(node: &Node) -> bool {
-    matches!(node.fault, Some(Fault::Dead | Fault::Frozen))
+pub(super) fn is_down(node: &NodeView) -> bool {
+    matches!(node.fault, Some(MachineFault::Dead | MachineFault::Frozen))
 }
 
 /// The `STATUS` of `kubectl get nodes`, or `Unknown`.
-pub(super) fn status(canvas: &Canvas, node: &Node) -> &'static str {
+pub(super) fn status(canvas: &Canvas, node: &NodeView) -> &'static str {
     match node.belief {
-        Belief::Ready => "Ready",
-        Belief::NotReady => "NotReady",
-        Belief::Unknown => "Unknown",
-        Belief::Nothing => Label::Boots.text(canvas.lang),
-        Belief::Deleted => Label::Deleted.text(canvas.lang),
+        ReportedStatus::Ready => "Ready",
+        ReportedStatus::NotReady => "NotReady",
+        ReportedStatus::Unknown => "Unknown",
+        ReportedStatus::Nothing => Label::Boots.text(canvas.lang),
+        ReportedStatus::Deleted => Label::Deleted.text(canvas.lang),
     }
 }
 
 /// A node's condition, and the wait that runs for it: the grace period, then the toleration.
-pub(super) fn belief(canvas: &mut Canvas, cluster: &Cluster, node: &Node, place: Rect) {
-    let is_well = node.belief == Belief::Ready && !node.is_late() && !is_down(node);
+pub(super) fn belief(canvas: &mut Canvas, cluster: &ClusterPicture, node: &NodeView, place: Rect) {
+    let is_well = node.belief == ReportedStatus::Ready && !node.is_late() && !is_down(node);
     let (lang, place) = (canvas.lang, place.inset(8));
     canvas.open(if is_well { Tone::Plain } else { Tone::Warning }, None);
     let title = format!("{} {}", node.name, status(canvas, node));
@@ -61,10 +61,10 @@ pub(super) fn belief(canvas: &mut Canvas, cluster: &Cluster, node: &Node, place:
     let (line, bar) = ((place.middle(), place.y + 30), place.row(place.y + 50, 4));
     // What the bar counts down to stands directly above it.
     let (caption, most) = ((place.middle(), place.y + 45), place.w + 12);
-    if let Some(wait) = cluster.countdowns.iter().find(|own| own.at == node.target) {
+    if let Some(wait) = cluster.countdowns.iter().find(|own| own.target == node.target) {
         let text = format!("{} {} s", wait.timeout.label().text(lang), wait.secs());
         canvas.text("m c", caption, most, &text);
-        canvas.bar(bar, wait.left.as_millis(), wait.whole.as_millis());
+        canvas.bar(bar, wait.remaining.as_millis(), wait.total.as_millis());
     } else if let Some(beat) = node.beat {
         let text = format!("{} s", beat.as_secs());
         let text = if !node.is_late() || canvas.narrow {
@@ -74,7 +74,7 @@ pub(super) fn belief(canvas: &mut Canvas, cluster: &Cluster, node: &Node, place:
         };
         canvas.heart((line.0 - width(&text, false) / 2 - 3, line.1 - 5));
         canvas.text(if is_well { "m q" } else { "m c" }, (line.0 + 7, line.1), place.w - 14, &text);
-        if (node.is_late() || is_down(node)) && node.belief != Belief::Unknown {
+        if (node.is_late() || is_down(node)) && node.belief != ReportedStatus::Unknown {
             let secs = node.grace.as_secs().saturating_sub(beat.as_secs()).to_string();
             canvas.text("m c", caption, most, &W::UnknownIn.fill(lang, &[("secs", secs)]));
             canvas.bar(bar, node.left(), 1_000);
@@ -84,12 +84,12 @@ pub(super) fn belief(canvas: &mut Canvas, cluster: &Cluster, node: &Node, place:
 }
 
 /// The link on which heartbeats climb from the machine at `place.bottom()`; a click cuts it.
-pub(super) fn uplink(canvas: &mut Canvas, scene: &Scene<'_>, node: &Node, place: Rect) {
+pub(super) fn uplink(canvas: &mut Canvas, scene: &ViewContext<'_>, node: &NodeView, place: Rect) {
     let (x, y) = (place.middle(), place.y + place.h / 2);
     let (top, bottom) = ((x, place.y), (x, place.bottom()));
-    let is_silent =
-        is_down(node) || matches!(node.fault, Some(Fault::KubeletDead | Fault::KubeletFrozen));
-    let is_cut = node.fault == Some(Fault::Cut);
+    let is_silent = is_down(node)
+        || matches!(node.fault, Some(MachineFault::KubeletDead | MachineFault::KubeletFrozen));
+    let is_cut = node.fault == Some(MachineFault::Cut);
     let tone = if is_cut || is_silent { Tone::Warning } else { Tone::Plain };
     canvas.open(tone, (!is_down(node)).then(|| fault_controls::uplink(canvas, scene, node)));
     canvas.rect("hit", Rect::new(x - 22, place.y, 44, place.h));
@@ -107,7 +107,7 @@ pub(super) fn uplink(canvas: &mut Canvas, scene: &Scene<'_>, node: &Node, place:
 }
 
 /// What is wrong with a machine, or special about it, in a word.
-pub(super) fn trouble(canvas: &Canvas, node: &Node) -> String {
+pub(super) fn trouble(canvas: &Canvas, node: &NodeView) -> String {
     let label = node.label().or(node.cordoned.then_some(Label::Cordoned));
     let word = label.map(|own| own.text(canvas.lang)).or(node.pressure.as_deref());
     word.unwrap_or_default().to_owned()
@@ -115,7 +115,7 @@ pub(super) fn trouble(canvas: &Canvas, node: &Node) -> String {
 
 /// A machine with its name; a click kills it or powers it on. `note` stands beside the name, or
 /// at its foot where that is too narrow.
-pub(super) fn machine(canvas: &mut Canvas, node: &Node, place: Rect, note: &str) {
+pub(super) fn machine(canvas: &mut Canvas, node: &NodeView, place: Rect, note: &str) {
     let tone = match node.fault {
         _ if is_down(node) => Tone::Lost,
         _ if note.is_empty() => Tone::Plain,
@@ -140,7 +140,7 @@ pub(super) fn machine(canvas: &mut Canvas, node: &Node, place: Rect, note: &str)
 }
 
 /// The cross on a machine that is down; it fills the height of `place`, which is free of text.
-pub(super) fn strike(canvas: &mut Canvas, node: &Node, place: Rect) {
+pub(super) fn strike(canvas: &mut Canvas, node: &NodeView, place: Rect) {
     if is_down(node) {
         canvas.open(Tone::Lost, None);
         canvas.cross("strike", (place.middle(), place.y + place.h / 2), place.h / 2 - 3);

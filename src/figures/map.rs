@@ -1,8 +1,10 @@
 //! The cluster map: what Kubernetes believes above, the machines and their pods below, then the clients.
 
 use crate::cluster::Role;
-use crate::dashboard::picture::{Birth, Cluster, Layer, Node, Person, Picture, Process};
-use crate::dashboard::view_context::Scene;
+use crate::dashboard::picture::{
+    AdministratorView, ClusterPicture, Layer, NodeView, Picture, PodStartup, ProcessView,
+};
+use crate::dashboard::view_context::ViewContext;
 use crate::dashboard::views::figure_models;
 use crate::texts::Key as _;
 use crate::texts::dashboard::views::cluster_picture::Label;
@@ -19,9 +21,9 @@ pub(super) const KIND: Kind = Kind { name: "map", view: "map", fits: machines::f
 /// The height of the cross below the pods of a dead machine.
 const CROSS: i32 = 42;
 
-fn draw(canvas: &mut Canvas, scene: &Scene<'_>, spec: &Spec) -> Drawn {
+fn draw(canvas: &mut Canvas, scene: &ViewContext<'_>, spec: &Spec) -> Drawn {
     let topic = spec.topic(scene.lang).unwrap_or_default();
-    let Some(cluster) = figure_models::cluster(scene, topic) else { return Drawn::default() };
+    let Some(cluster) = figure_models::cluster_model(scene, topic) else { return Drawn::default() };
     let processes = figure_models::processes(scene, spec.trail());
     let height = match &cluster.layer {
         Layer::Chains(chains) => map_chains::draw(canvas, scene, (&cluster, chains), &processes),
@@ -30,7 +32,12 @@ fn draw(canvas: &mut Canvas, scene: &Scene<'_>, spec: &Spec) -> Drawn {
     parts::described(Picture::Cluster(Box::new(cluster)), height, scene.lang)
 }
 
-fn nodes(canvas: &mut Canvas, scene: &Scene<'_>, cluster: &Cluster, processes: &[Process]) -> i32 {
+fn nodes(
+    canvas: &mut Canvas,
+    scene: &ViewContext<'_>,
+    cluster: &ClusterPicture,
+    processes: &[ProcessView],
+) -> i32 {
     let columns = machines::columns(canvas, cluster, canvas.page);
     let top = match &cluster.person {
         Some(person) => on_duty(canvas, person, &columns) + 14,
@@ -43,7 +50,7 @@ fn nodes(canvas: &mut Canvas, scene: &Scene<'_>, cluster: &Cluster, processes: &
         }
     };
     let components = if let Layer::Components(own) = &cluster.layer { Some(own) } else { None };
-    let birth = components.and_then(|own| own.birth.as_ref());
+    let birth = components.and_then(|own| own.startup.as_ref());
     let head = if components.is_some() { 84 } else { 28 };
     let area = |column: &Rect| column.inset(5).row(top + head, 0);
     let all = || cluster.nodes().zip(&columns);
@@ -66,7 +73,12 @@ fn nodes(canvas: &mut Canvas, scene: &Scene<'_>, cluster: &Cluster, processes: &
 }
 
 /// The control plane's processes, and what it believes of each node; gives where it ends.
-fn control_plane(canvas: &mut Canvas, cluster: &Cluster, all: &[Process], columns: &[Rect]) -> i32 {
+fn control_plane(
+    canvas: &mut Canvas,
+    cluster: &ClusterPicture,
+    all: &[ProcessView],
+    columns: &[Rect],
+) -> i32 {
     let roles: [fn(Role) -> bool; 4] = [
         |role| matches!(role, Role::Etcd(_)),
         |role| matches!(role, Role::ApiServer(_)),
@@ -94,7 +106,7 @@ fn control_plane(canvas: &mut Canvas, cluster: &Cluster, all: &[Process], column
 }
 
 /// The administrator of machines without Kubernetes; gives where that ends.
-fn on_duty(canvas: &mut Canvas, person: &Person, columns: &[Rect]) -> i32 {
+fn on_duty(canvas: &mut Canvas, person: &AdministratorView, columns: &[Rect]) -> i32 {
     let (lang, page) = (canvas.lang, canvas.page);
     let does = format!("{}: {}", Label::Person.text(lang), person.does);
     let known = page.y + 22 + LINE * int(wrapped(&does, page.w - 16).len());
@@ -113,7 +125,7 @@ fn on_duty(canvas: &mut Canvas, person: &Person, columns: &[Rect]) -> i32 {
 }
 
 /// How much of a node's processors pods have requested, and the node's score for a new pod.
-fn booking(canvas: &mut Canvas, node: &Node, birth: Option<&Birth>, place: Rect) {
+fn booking(canvas: &mut Canvas, node: &NodeView, birth: Option<&PodStartup>, place: Rect) {
     let lang = canvas.lang;
     let [taken, cpu] = [node.taken, node.cpu].map(|own| u64::try_from(own).unwrap_or(0));
     let cores = |milli| crate::narration::number_format::cores(lang, milli);

@@ -2,8 +2,10 @@
 //! what it leads to, and the nodes below.
 
 use crate::cluster::Role;
-use crate::dashboard::picture::{Card, Chain, Chains, Cluster, Link, Process, State, Tile, Topic};
-use crate::dashboard::view_context::Scene;
+use crate::dashboard::picture::{
+    Card, Chain, Chains, ClusterPicture, ElementState, LayerKind, ProcessView, Tile, WireState,
+};
+use crate::dashboard::view_context::ViewContext;
 use crate::texts::Key as _;
 use crate::texts::dashboard::views::map_layers::LayerLabel;
 use crate::texts::figures::FigureLabel as W;
@@ -36,11 +38,11 @@ impl Item<'_> {
     }
 
     /// How it is joined to the chain's object.
-    fn link(self) -> (Link, Tone) {
+    fn link(self) -> (WireState, Tone) {
         match self {
             Item::Tile(tile) => (tile.link, Tone::of(tile.state)),
-            Item::Card(_) => (Link::Open, Tone::Well),
-            Item::Absent(_) => (Link::Missing, Tone::Lost),
+            Item::Card(_) => (WireState::Open, Tone::Well),
+            Item::Absent(_) => (WireState::Missing, Tone::Lost),
         }
     }
 }
@@ -48,9 +50,9 @@ impl Item<'_> {
 /// Gives where the picture ends.
 pub(super) fn draw(
     canvas: &mut Canvas,
-    scene: &Scene<'_>,
-    (cluster, chains): (&Cluster, &Chains),
-    processes: &[Process],
+    scene: &ViewContext<'_>,
+    (cluster, chains): (&ClusterPicture, &Chains),
+    processes: &[ProcessView],
 ) -> i32 {
     let mut y = canvas.page.y;
     for own in chains.all.iter().take(CHAINS_MAX) {
@@ -58,11 +60,11 @@ pub(super) fn draw(
     }
     let top = canvas.reserve(y);
     let stale = LayerLabel::RulesStale.text(canvas.lang);
-    let is_services = chains.subject == Topic::Services;
+    let is_services = chains.subject == LayerKind::Services;
     let columns = machines::columns(canvas, cluster, canvas.page.row(top, 92));
     for (node, place) in cluster.nodes().zip(columns) {
         let rules = chains.nodes.iter().find(|own| own.name == node.name.as_str());
-        let note = match rules.filter(|own| own.state >= State::Degraded) {
+        let note = match rules.filter(|own| own.state >= ElementState::Degraded) {
             // The box of kube-proxy is in the picture, so the note names what is stale.
             Some(rules) if !machines::is_down(node) && rules.note == stale => {
                 W::StaleRules.text(canvas.lang).to_owned()
@@ -73,7 +75,7 @@ pub(super) fn draw(
         };
         machines::machine(canvas, node, place, &note);
         // The process that keeps this layer up to date on the node.
-        let is_it = |own: &&Process| {
+        let is_it = |own: &&ProcessView| {
             let is_proxy = matches!(own.role, Role::Proxy(_));
             let is_kubelet = matches!(own.role, Role::Kubelet(_));
             own.machine == node.name && if is_services { is_proxy } else { is_kubelet }
@@ -87,7 +89,12 @@ pub(super) fn draw(
 }
 
 /// Gives where the chain ends.
-fn chain(canvas: &mut Canvas, scene: &Scene<'_>, (chain, topic): (&Chain, Topic), top: i32) -> i32 {
+fn chain(
+    canvas: &mut Canvas,
+    scene: &ViewContext<'_>,
+    (chain, topic): (&Chain, LayerKind),
+    top: i32,
+) -> i32 {
     let before: Vec<Item<'_>> = chain.sources.iter().take(TILES_MAX).map(Item::Tile).collect();
     let after = chain.sinks.iter().take(TILES_MAX).map(Item::Tile);
     let after = after.chain(chain.disk.iter().map(Item::Card));
@@ -100,16 +107,16 @@ fn chain(canvas: &mut Canvas, scene: &Scene<'_>, (chain, topic): (&Chain, Topic)
         for (item, place) in sides[side].iter().zip(&places[side]) {
             let (way, mark) = way(canvas.narrow, hub, *place, side == 0);
             let (link, tone) = item.link();
-            let flows = link == Link::Open && topic == Topic::Services;
+            let flows = link == WireState::Open && topic == LayerKind::Services;
             canvas.open(
-                if link == Link::Open || tone != Tone::Well { tone } else { Tone::Off },
+                if link == WireState::Open || tone != Tone::Well { tone } else { Tone::Off },
                 None,
             );
-            canvas.path(if link == Link::Open { "wire" } else { "gap" }, &way);
+            canvas.path(if link == WireState::Open { "wire" } else { "gap" }, &way);
             if flows {
                 canvas.path("flow", &way);
             }
-            if link != Link::Open && tone == Tone::Lost {
+            if link != WireState::Open && tone == Tone::Lost {
                 canvas.circle("box", mark, 9);
                 canvas.cross("pen", mark, 4);
             }
@@ -192,7 +199,7 @@ fn way(narrow: bool, hub: Rect, item: Rect, is_source: bool) -> (String, Point) 
 }
 
 fn card(canvas: &mut Canvas, card: &Card, place: Rect) {
-    let tone = if card.state == State::Well { Tone::Plain } else { Tone::of(card.state) };
+    let tone = if card.state == ElementState::Well { Tone::Plain } else { Tone::of(card.state) };
     let (x, most) = (place.x + 8, place.w - 16);
     canvas.open(tone, None);
     canvas.rect(if tone == Tone::Plain { "card" } else { "box" }, place);
@@ -203,7 +210,7 @@ fn card(canvas: &mut Canvas, card: &Card, place: Rect) {
         y = canvas.lines("", (x, y), most, line);
     }
     canvas.lines(
-        if card.state >= State::Degraded { "s c" } else { "q" },
+        if card.state >= ElementState::Degraded { "s c" } else { "q" },
         (x, y),
         most,
         &card.footer,

@@ -2,9 +2,10 @@
 
 use crate::cluster::Role;
 use crate::dashboard::picture::{
-    Birth, Cluster, Lack, Node, Picture, Pod, PodLook, Process, Route, State, text_description,
+    ClientRoute, ClusterPicture, ElementState, NodeView, PendingReason, Picture, PodDisplayState,
+    PodStartup, PodView, ProcessView, text_description,
 };
-use crate::dashboard::view_context::Scene;
+use crate::dashboard::view_context::ViewContext;
 use crate::narration::client_names::client_name;
 use crate::narration::number_format;
 use crate::texts::dashboard::views::cluster_picture::Label;
@@ -33,7 +34,7 @@ pub(super) fn described(mut picture: Picture, height: i32, lang: Lang) -> Drawn 
 }
 
 /// What the book calls a process: `kubelet`, `scheduler`.
-pub(super) fn name_of(process: &Process, lang: Lang) -> &str {
+pub(super) fn name_of(process: &ProcessView, lang: Lang) -> &str {
     let labels = [
         (matches!(process.role, Role::ApiServer(_)), LayerLabel::ApiServer),
         (matches!(process.role, Role::Scheduler(_)), LayerLabel::Scheduler),
@@ -46,19 +47,19 @@ pub(super) fn name_of(process: &Process, lang: Lang) -> &str {
 }
 
 /// A process as a box that a click stops or starts. While it runs, `note` is its second line.
-pub(super) fn process(canvas: &mut Canvas, place: Rect, process: &Process, note: &str) {
+pub(super) fn process(canvas: &mut Canvas, place: Rect, process: &ProcessView, note: &str) {
     let (lang, name) = (canvas.lang, name_of(process, canvas.lang));
     let called = match process.name.split_once('@') {
         Some((_, machine)) => format!("{name} ({machine})"),
         None => name.to_owned(),
     };
-    let tone = if process.runs { Tone::Plain } else { Tone::Lost };
+    let tone = if process.is_running { Tone::Plain } else { Tone::Lost };
     canvas.open(tone, fault_controls::process(canvas, process, &called));
     canvas.rect("box", place);
-    let note = if process.runs { note } else { W::Stopped.text(lang) };
+    let note = if process.is_running { note } else { W::Stopped.text(lang) };
     let (x, y, most) = (place.middle(), place.y + place.h / 2, place.w - 6);
     canvas.text("m", (x, if note.is_empty() { y + 4 } else { y - 3 }), most, name);
-    if process.runs {
+    if process.is_running {
         canvas.text("m q", (x, y + 13), most, note);
     } else {
         canvas.text("m s c", (x + 7, y + 13), most - 14, note);
@@ -68,28 +69,33 @@ pub(super) fn process(canvas: &mut Canvas, place: Rect, process: &Process, note:
 }
 
 /// The process of a role on the control plane: one that is down, if any is.
-pub(super) fn of_control_plane(all: &[Process], is_it: fn(Role) -> bool) -> Option<&Process> {
-    all.iter().filter(|own| is_it(own.role)).min_by_key(|own| own.runs)
+pub(super) fn of_control_plane(
+    all: &[ProcessView],
+    is_it: fn(Role) -> bool,
+) -> Option<&ProcessView> {
+    all.iter().filter(|own| is_it(own.role)).min_by_key(|own| own.is_running)
 }
 
 /// The tone of a pod, and what is to be said below its name.
-fn pod_state(pod: &Pod, cluster: &Cluster, lang: Lang) -> (Tone, String) {
+fn pod_state(pod: &PodView, cluster: &ClusterPicture, lang: Lang) -> (Tone, String) {
     let (tone, word) = match pod.look {
-        PodLook::Works => (Tone::Well, ""),
-        PodLook::Starts(_) => (Tone::Coming, W::Starting.text(lang)),
-        PodLook::Full => (Tone::Warning, Label::Full.text(lang)),
-        PodLook::Broken if pod.word == "Running" => (Tone::Lost, LayerLabel::NotReady.text(lang)),
-        PodLook::Broken => (Tone::Lost, pod.word.as_str()),
-        PodLook::Ends => (Tone::Off, "Terminating"),
-        PodLook::Gone if pod.word == "Terminating" => (Tone::Off, "Terminating"),
-        PodLook::Gone => (Tone::Off, ""),
+        PodDisplayState::Works => (Tone::Well, ""),
+        PodDisplayState::Starts(_) => (Tone::Coming, W::Starting.text(lang)),
+        PodDisplayState::Full => (Tone::Warning, Label::Full.text(lang)),
+        PodDisplayState::Broken if pod.word == "Running" => {
+            (Tone::Lost, LayerLabel::NotReady.text(lang))
+        }
+        PodDisplayState::Broken => (Tone::Lost, pod.word.as_str()),
+        PodDisplayState::Ends => (Tone::Off, "Terminating"),
+        PodDisplayState::Gone if pod.word == "Terminating" => (Tone::Off, "Terminating"),
+        PodDisplayState::Gone => (Tone::Off, ""),
     };
     let (tone, word) = match (tone, pod.word.as_str()) {
         // It is deleted, and nothing stops it.
         (Tone::Well, "Terminating") => (Tone::Warning, "Terminating"),
         _ => (tone, word),
     };
-    let wait = cluster.countdowns.iter().find(|own| own.at == pod.target);
+    let wait = cluster.countdowns.iter().find(|own| own.target == pod.target);
     let wait = wait.map(|own| format!(" · {} {} s", own.timeout.label().text(lang), own.secs()));
     (tone, format!("{word}{}", wait.filter(|_| tone == Tone::Lost).unwrap_or_default()))
 }
@@ -110,15 +116,15 @@ pub(super) fn tile(canvas: &mut Canvas, place: Rect, tone: Tone, [name, note]: [
 
 /// The places of a node's pods in `area`, and where they end.
 pub(super) fn pod_places(
-    cluster: &Cluster,
-    node: &Node,
+    cluster: &ClusterPicture,
+    node: &NodeView,
     area: Rect,
     lang: Lang,
 ) -> (Vec<Rect>, i32) {
     let across = usize::try_from(area.w / 96).unwrap_or(1).clamp(1, 4);
     let (mut places, mut y) = (Vec::new(), area.y);
     let shown = node.pods.get(..PODS_MAX).unwrap_or(&node.pods);
-    let is_long = |pod: &Pod| pod.version.is_some() || pod.look == PodLook::Broken;
+    let is_long = |pod: &PodView| pod.version.is_some() || pod.look == PodDisplayState::Broken;
     let across = if shown.iter().any(is_long) { across.div_ceil(2) } else { across };
     for row in shown.chunks(across) {
         let cells: Vec<Rect> = area.columns(across, 4).take(row.len()).collect();
@@ -135,16 +141,16 @@ pub(super) fn pod_places(
 /// The pods of a node; a click deletes one.
 pub(super) fn pods(
     canvas: &mut Canvas,
-    scene: &Scene<'_>,
-    (cluster, node): (&Cluster, &Node),
+    scene: &ViewContext<'_>,
+    (cluster, node): (&ClusterPicture, &NodeView),
     area: Rect,
 ) {
     let (places, end) = pod_places(cluster, node, area, canvas.lang);
     for (pod, place) in node.pods.iter().zip(places) {
         let (tone, note) = pod_state(pod, cluster, canvas.lang);
         // On a dead machine a click is for the machine.
-        let offered =
-            (pod.look != PodLook::Gone).then(|| fault_controls::pod(canvas, scene, &pod.target));
+        let offered = (pod.look != PodDisplayState::Gone)
+            .then(|| fault_controls::pod(canvas, scene, &pod.target));
         canvas.open(tone, offered.flatten());
         let name = match &pod.version {
             Some(version) if cluster.person.is_none() => format!("{version} {}", pod.name),
@@ -154,7 +160,7 @@ pub(super) fn pods(
         if pod.new {
             canvas.rect("pen", place);
         }
-        if let PodLook::Starts(part) = pod.look {
+        if let PodDisplayState::Starts(part) = pod.look {
             canvas.bar(place.inset(5).row(place.bottom() - 4, 3), part, 1_000);
         }
         canvas.close();
@@ -165,15 +171,17 @@ pub(super) fn pods(
 }
 
 /// The pods that have no node, below `top`; gives where they end.
-pub(super) fn waiting(canvas: &mut Canvas, cluster: &Cluster, top: i32) -> i32 {
+pub(super) fn waiting(canvas: &mut Canvas, cluster: &ClusterPicture, top: i32) -> i32 {
     if cluster.waiting.is_empty() {
         return top;
     }
     let (lang, across) = (canvas.lang, if canvas.narrow { 3 } else { 5 });
-    let note = |lack: Lack| match lack {
-        Lack::Look => "Pending".to_owned(),
-        Lack::Cpu | Lack::Memory => format!("Pending: {}", Label::NoFit.text(lang)),
-        Lack::Match => format!("Pending: {}", Label::NoMatch.text(lang)),
+    let note = |lack: PendingReason| match lack {
+        PendingReason::Look => "Pending".to_owned(),
+        PendingReason::Cpu | PendingReason::Memory => {
+            format!("Pending: {}", Label::NoFit.text(lang))
+        }
+        PendingReason::Match => format!("Pending: {}", Label::NoMatch.text(lang)),
     };
     let cells: Vec<Rect> = canvas.page.inset(6).columns(across, 5).collect();
     let shown = || cluster.waiting.iter().zip(&cells);
@@ -191,9 +199,10 @@ pub(super) fn waiting(canvas: &mut Canvas, cluster: &Cluster, top: i32) -> i32 {
 }
 
 /// The steps of a new pod, below `top`; gives where they end.
-pub(super) fn birth(canvas: &mut Canvas, birth: &Birth, top: i32) -> i32 {
+pub(super) fn birth(canvas: &mut Canvas, birth: &PodStartup, top: i32) -> i32 {
     let across = if canvas.narrow { 3 } else { birth.steps.len().clamp(1, 7) };
-    let mut y = canvas.lines("", (canvas.page.x + 2, top + 22), canvas.page.w - 4, &birth.says) - 8;
+    let mut y =
+        canvas.lines("", (canvas.page.x + 2, top + 22), canvas.page.w - 4, &birth.summary) - 8;
     let steps: Vec<_> = birth.steps.iter().enumerate().collect();
     for row in steps.chunks(across) {
         for ((place, (_, name)), cell) in row.iter().zip(canvas.page.row(y, 26).columns(across, 6))
@@ -217,7 +226,12 @@ pub(super) fn birth(canvas: &mut Canvas, birth: &Birth, top: i32) -> i32 {
 }
 
 /// The requests from the clients up to each node, below `top`; gives where they end.
-pub(super) fn requests(canvas: &mut Canvas, cluster: &Cluster, columns: &[Rect], top: i32) -> i32 {
+pub(super) fn requests(
+    canvas: &mut Canvas,
+    cluster: &ClusterPicture,
+    columns: &[Rect],
+    top: i32,
+) -> i32 {
     let Some(customers) = cluster.customers else { return top };
     let (lang, page) = (canvas.lang, canvas.page);
     let band = page.row(top + 46, 50 + 20 * int(cluster.routes.len().min(3)));
@@ -256,7 +270,7 @@ pub(super) fn requests(canvas: &mut Canvas, cluster: &Cluster, columns: &[Rect],
 }
 
 /// The last seconds: answered requests stand on the axis, lost ones hang below it.
-fn history(canvas: &mut Canvas, cluster: &Cluster, place: Rect) {
+fn history(canvas: &mut Canvas, cluster: &ClusterPicture, place: Rect) {
     let axis = place.y + 22;
     let most = usize::try_from(place.w / 6).unwrap_or(0);
     // The present second is not over.
@@ -279,17 +293,19 @@ fn history(canvas: &mut Canvas, cluster: &Cluster, place: Rect) {
 }
 
 /// One client, and whether its requests arrive.
-fn route(canvas: &mut Canvas, route: &Route, place: Rect) {
+fn route(canvas: &mut Canvas, route: &ClientRoute, place: Rect) {
     let lang = canvas.lang;
     let hops: Vec<&str> = route.hops.iter().map(|(name, _)| name.as_str()).collect();
     let broken = route.breaks_at.and_then(|hop| hops.get(hop));
     let state = match (route.state, broken) {
-        (State::Lost | State::Broken, Some(hop)) => {
+        (ElementState::Lost | ElementState::Broken, Some(hop)) => {
             LayerLabel::BreaksAt.fill(lang, &[("name", *hop)])
         }
-        (State::Lost | State::Broken, None) => LayerLabel::AllFail.text(lang).to_owned(),
-        (State::Degraded, _) => LayerLabel::SomeFail.text(lang).to_owned(),
-        (State::Well | State::Idle | State::Starting, _) => {
+        (ElementState::Lost | ElementState::Broken, None) => {
+            LayerLabel::AllFail.text(lang).to_owned()
+        }
+        (ElementState::Degraded, _) => LayerLabel::SomeFail.text(lang).to_owned(),
+        (ElementState::Well | ElementState::Idle | ElementState::Starting, _) => {
             LayerLabel::Served.text(lang).to_owned()
         }
     };
@@ -298,7 +314,7 @@ fn route(canvas: &mut Canvas, route: &Route, place: Rect) {
     canvas.open(tone, None);
     canvas.sign(tone, (place.x + 5, place.y + 9));
     let text = format!("{}{way}: {state}", client_name(lang, &route.name));
-    let class = if route.state >= State::Degraded { "c" } else { "q" };
+    let class = if route.state >= ElementState::Degraded { "c" } else { "q" };
     canvas.text(class, (place.x + 16, place.y + 13), place.w - 16, &text);
     canvas.close();
 }

@@ -3,8 +3,8 @@
 use std::sync::Arc;
 
 use crate::dashboard::hosting::link_version;
-use crate::dashboard::page_model::Tier;
-use crate::dashboard::view_context::{Filter, Scene};
+use crate::dashboard::page_model::SizeTier;
+use crate::dashboard::view_context::{TextFilter, ViewContext};
 use crate::kernel::{SimTime, Span};
 use crate::lab::{Goal, Options, Timeline, UserAction, UserActions};
 use crate::narration::number_format;
@@ -151,17 +151,17 @@ impl Player {
         self.seek(moment(at, done), lang)?;
         let run = self.timeline.run();
         let seen = run.seen().ok_or_else(|| FigureError::TooLarge.text(lang).to_owned())?;
-        let scene = Scene {
+        let scene = ViewContext {
             run,
             seen,
             known: seen,
             lang,
             ascii: false,
-            tier: Tier::Wide,
+            tier: SizeTier::Wide,
             chosen: None,
             inside: None,
             raw: false,
-            filter: &Filter::default(),
+            filter: &TextFilter::default(),
             asks: false,
         };
         let past: Vec<&TimedStep> = self.actions.iter().filter(|(own, _)| *own <= at).collect();

@@ -1,7 +1,9 @@
 //! A Raft election: etcd's members in a ring, their timeouts and messages, and their logs.
 
-use crate::dashboard::picture::{Ballot, Picture, Seat, Standing, Ticket, Word};
-use crate::dashboard::view_context::Scene;
+use crate::dashboard::picture::{
+    ElectionMember, ElectionMessage, ElectionMessageKind, ElectionPicture, EtcdMemberState, Picture,
+};
+use crate::dashboard::view_context::ViewContext;
 use crate::dashboard::views::figure_models;
 use crate::kernel::{OrderedSet, SimTime};
 use crate::scenario::plan::Plan;
@@ -25,15 +27,15 @@ pub(super) fn fits(plan: &Plan) -> bool {
     (1..=5).contains(&plan.cluster.etcd) && plan.by_hand.is_none() && plan.cluster.nodes.len() <= 10
 }
 
-pub(super) const fn standing(standing: Standing) -> (Tone, Label) {
+pub(super) const fn standing(standing: EtcdMemberState) -> (Tone, Label) {
     match standing {
-        Standing::Leader => (Tone::Well, Label::Leader),
-        Standing::Follower => (Tone::Plain, Label::Follower),
-        Standing::Learner => (Tone::Coming, Label::Learner),
-        Standing::Removed => (Tone::Off, Label::Removed),
-        Standing::Candidate => (Tone::Warning, Label::Candidate),
-        Standing::Dead => (Tone::Lost, Label::Dead),
-        Standing::Frozen => (Tone::Lost, Label::Frozen),
+        EtcdMemberState::Leader => (Tone::Well, Label::Leader),
+        EtcdMemberState::Follower => (Tone::Plain, Label::Follower),
+        EtcdMemberState::Learner => (Tone::Coming, Label::Learner),
+        EtcdMemberState::Removed => (Tone::Off, Label::Removed),
+        EtcdMemberState::Candidate => (Tone::Warning, Label::Candidate),
+        EtcdMemberState::Dead => (Tone::Lost, Label::Dead),
+        EtcdMemberState::Frozen => (Tone::Lost, Label::Frozen),
     }
 }
 
@@ -41,8 +43,8 @@ pub(super) fn star(canvas: &mut Canvas, (x, y): Point) {
     canvas.path("ink", &format!("M{x} {}l2 6h7l-5 4 2 7-6-4-6 4 2-7-5-4h7z", y - 9));
 }
 
-fn draw(canvas: &mut Canvas, scene: &Scene<'_>, spec: &Spec) -> Drawn {
-    let ballot = figure_models::ballot(scene);
+fn draw(canvas: &mut Canvas, scene: &ViewContext<'_>, spec: &Spec) -> Drawn {
+    let ballot = figure_models::election_model(scene);
     let centres = if ballot.seats.len() <= THREE.len() { THREE } else { FIVE };
     let centres = centres.get(..ballot.seats.len()).unwrap_or(centres);
     links(canvas, scene, centres);
@@ -65,10 +67,10 @@ fn along(from: Point, to: Point, part: i32) -> Point {
 }
 
 /// The link between each two members; a click cuts it.
-fn links(canvas: &mut Canvas, scene: &Scene<'_>, centres: &[Point]) {
+fn links(canvas: &mut Canvas, scene: &ViewContext<'_>, centres: &[Point]) {
     for (one, from) in centres.iter().enumerate() {
         for (other, to) in centres.iter().enumerate().skip(one + 1) {
-            let is_cut = figure_models::is_severed(scene, [one, other]);
+            let is_cut = figure_models::is_partitioned(scene, [one, other]);
             let [a, b] = [one, other].map(|place| format!("etcd({})", place + 1));
             let name = format!("etcd-{}–{}", one + 1, other + 1);
             let tone = if is_cut { Tone::Warning } else { Tone::Plain };
@@ -83,16 +85,17 @@ fn links(canvas: &mut Canvas, scene: &Scene<'_>, centres: &[Point]) {
     }
 }
 
-fn power(canvas: &Canvas, seat: &Seat, place: usize) -> Break {
-    let is_down = seat.standing == Standing::Dead;
+fn power(canvas: &Canvas, seat: &ElectionMember, place: usize) -> Break {
+    let is_down = seat.standing == EtcdMemberState::Dead;
     let label = if is_down { FigureControl::Start } else { FigureControl::Stop };
     let label = label.fill(canvas.lang, &[("name", seat.name.as_str())]);
     fault_controls::power(&seat.name, label, &format!("etcd({})", place + 1), is_down)
 }
 
 /// The buttons `leader` and `isolate`, which find the leader wherever it is.
-fn offer_leader(canvas: &mut Canvas, ballot: &Ballot) {
-    let Some(place) = ballot.seats.iter().position(|own| own.standing == Standing::Leader) else {
+fn offer_leader(canvas: &mut Canvas, ballot: &ElectionPicture) {
+    let Some(place) = ballot.seats.iter().position(|own| own.standing == EtcdMemberState::Leader)
+    else {
         return;
     };
     let (lang, own) = (canvas.lang, format!("etcd({})", place + 1));
@@ -115,7 +118,12 @@ fn offer_leader(canvas: &mut Canvas, ballot: &Ballot) {
     }
 }
 
-fn member(canvas: &mut Canvas, (ballot, seat): (&Ballot, &Seat), place: usize, (x, y): Point) {
+fn member(
+    canvas: &mut Canvas,
+    (ballot, seat): (&ElectionPicture, &ElectionMember),
+    place: usize,
+    (x, y): Point,
+) {
     let lang = canvas.lang;
     let is_deposed = seat.led && !seat.standing.is_down();
     let (tone, word) =
@@ -127,9 +135,9 @@ fn member(canvas: &mut Canvas, (ballot, seat): (&Ballot, &Seat), place: usize, (
     }
     if seat.standing.is_down() {
         canvas.cross("pen", (x, y - 29), 6);
-    } else if seat.standing == Standing::Leader || is_deposed {
+    } else if seat.standing == EtcdMemberState::Leader || is_deposed {
         star(canvas, (x, y - 29));
-    } else if seat.standing == Standing::Candidate {
+    } else if seat.standing == EtcdMemberState::Candidate {
         canvas.path("ink", &format!("M{x} {}l7 7-7 7-7-7z", y - 37));
     }
     canvas.text("m", (x, y - 6), 76, &seat.name);
@@ -146,17 +154,17 @@ fn member(canvas: &mut Canvas, (ballot, seat): (&Ballot, &Seat), place: usize, (
         &Label::Term.fill(lang, &[("term", seat.term.to_string())]),
     );
     let note = match seat.standing {
-        Standing::Candidate => {
+        EtcdMemberState::Candidate => {
             format!("{} {}/{}", Label::Votes.text(lang), seat.votes, ballot.majority)
         }
         _ if seat.standing.is_down() && seat.led => Label::OldLeader.text(lang).to_owned(),
         _ if seat.is_cut => Label::Cut.text(lang).to_owned(),
-        Standing::Leader
-        | Standing::Follower
-        | Standing::Learner
-        | Standing::Removed
-        | Standing::Dead
-        | Standing::Frozen => String::new(),
+        EtcdMemberState::Leader
+        | EtcdMemberState::Follower
+        | EtcdMemberState::Learner
+        | EtcdMemberState::Removed
+        | EtcdMemberState::Dead
+        | EtcdMemberState::Frozen => String::new(),
     };
     // The links of the top member leave downwards, so its note stands beside it.
     let (class, at) =
@@ -166,20 +174,27 @@ fn member(canvas: &mut Canvas, (ballot, seat): (&Ballot, &Seat), place: usize, (
 }
 
 /// The latest message of each direction; a vote wins over a heartbeat.
-fn messages(canvas: &mut Canvas, all: &[(SimTime, Ticket)], centres: &[Point]) {
-    let is_routine = |own: &Ticket| matches!(own.word, Word::Lead | Word::Write | Word::Have);
-    let mut all: Vec<&(SimTime, Ticket)> = all.iter().collect();
+fn messages(canvas: &mut Canvas, all: &[(SimTime, ElectionMessage)], centres: &[Point]) {
+    let is_routine = |own: &ElectionMessage| {
+        matches!(
+            own.word,
+            ElectionMessageKind::Lead | ElectionMessageKind::Write | ElectionMessageKind::Have
+        )
+    };
+    let mut all: Vec<&(SimTime, ElectionMessage)> = all.iter().collect();
     all.sort_by_key(|(_, own)| is_routine(own));
     let mut taken = OrderedSet::new();
     for (at, own) in all.into_iter().filter(|(_, own)| taken.insert((own.from, own.to))) {
         let Some((from, to)) = centres.get(own.from).zip(centres.get(own.to)) else { continue };
         let word = match own.word {
-            Word::WouldYou => Some(Label::AskWould),
-            Word::Vote => Some(Label::AskVote),
-            Word::Yes => Some(Label::SayYes),
-            Word::No => Some(Label::SayNo),
-            Word::Write => Some(Label::SayWrite),
-            Word::Lead | Word::Have | Word::Other => None,
+            ElectionMessageKind::WouldYou => Some(Label::AskWould),
+            ElectionMessageKind::Vote => Some(Label::AskVote),
+            ElectionMessageKind::Yes => Some(Label::SayYes),
+            ElectionMessageKind::No => Some(Label::SayNo),
+            ElectionMessageKind::Write => Some(Label::SayWrite),
+            ElectionMessageKind::Lead | ElectionMessageKind::Have | ElectionMessageKind::Other => {
+                None
+            }
         };
         let tone = match (own.lost, is_routine(own)) {
             (true, _) => Tone::Lost,
@@ -197,7 +212,7 @@ fn messages(canvas: &mut Canvas, all: &[(SimTime, Ticket)], centres: &[Point]) {
                 canvas.rect("box", Rect::new(-w / 2, -10, w, 20));
                 canvas.text("m", (0, 4), w, word);
             }
-            None if own.word == Word::Lead => canvas.heart((0, 0)),
+            None if own.word == ElectionMessageKind::Lead => canvas.heart((0, 0)),
             None => canvas.circle("ink", (0, 0), 3),
         }
         canvas.close();
@@ -215,11 +230,11 @@ fn with_arrow(word: &str, from: Point, to: Point) -> String {
 }
 
 /// The end of each member's log; gives where the table ends.
-fn logs(canvas: &mut Canvas, ballot: &Ballot, area: Rect) -> i32 {
+fn logs(canvas: &mut Canvas, ballot: &ElectionPicture, area: Rect) -> i32 {
     const CELL: i32 = 30;
     let (lang, left) = (canvas.lang, area.x + 54);
     canvas.text("", (area.x, area.y + 14), area.w, W::Logs.text(lang));
-    let leader = ballot.seats.iter().find(|own| own.standing == Standing::Leader);
+    let leader = ballot.seats.iter().find(|own| own.standing == EtcdMemberState::Leader);
     let count = ballot.seats.iter().map(|own| own.log.len()).max().unwrap_or(0);
     for (column, index) in (0..int(count)).zip(ballot.first..).step_by(2) {
         canvas.text("m q", (left + column * CELL + 14, area.y + 36), 44, &index.to_string());

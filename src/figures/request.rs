@@ -1,8 +1,8 @@
 //! A request on its way through authentication, authorization and admission to etcd.
 
-use crate::dashboard::flow_diagram_model::{Passing, Station};
+use crate::dashboard::flow_diagram_model::{FlowStage, StageOutcome};
 use crate::dashboard::picture::Headline;
-use crate::dashboard::view_context::Scene;
+use crate::dashboard::view_context::ViewContext;
 use crate::dashboard::views::figure_models;
 use crate::texts::Key as _;
 use crate::texts::dashboard::views::api_requests::RequestWords;
@@ -23,9 +23,9 @@ pub(super) const KIND: Kind = Kind {
 /// The most lines of the server's answer.
 const ANSWER_LINES: usize = 6;
 
-fn draw(canvas: &mut Canvas, scene: &Scene<'_>, _: &Spec) -> Drawn {
+fn draw(canvas: &mut Canvas, scene: &ViewContext<'_>, _: &Spec) -> Drawn {
     let (lang, page) = (canvas.lang, canvas.page);
-    let Some((call, diagram)) = figure_models::last_call(scene) else {
+    let Some((call, diagram)) = figure_models::last_user_call(scene) else {
         let head = Headline { says: W::NoRequest.text(lang).to_owned(), ..Headline::default() };
         return Drawn { height: canvas.reserve(200), text: vec![head.says.clone()], head };
     };
@@ -36,7 +36,7 @@ fn draw(canvas: &mut Canvas, scene: &Scene<'_>, _: &Spec) -> Drawn {
     } else {
         page.row(page.y + 66, 122).columns(count, 8).map(|own| (own, (own.middle(), 32))).collect()
     };
-    let stop = diagram.stations.iter().position(|own| own.passing == Passing::Stops);
+    let stop = diagram.stations.iter().position(|own| own.passing == StageOutcome::Stops);
     let point = |place: usize| places.get(place).map_or((0, 0), |own| own.1);
     let (start, end) = (point(0), point(stop.unwrap_or(count.saturating_sub(1))));
     canvas.line("gap", start, point(count.saturating_sub(1)));
@@ -51,7 +51,7 @@ fn draw(canvas: &mut Canvas, scene: &Scene<'_>, _: &Spec) -> Drawn {
     canvas.path("box", "M-13-9h26v18h-26zl13 10 13-10");
     canvas.close();
     let mut y = places.last().map_or(0, |(own, _)| own.bottom());
-    let mut text: Vec<String> = diagram.stations.iter().map(Station::said).collect();
+    let mut text: Vec<String> = diagram.stations.iter().map(FlowStage::said).collect();
     if let Some((_, said)) = &call.note.refused {
         let lines = wrapped(said, page.w - 16);
         let place = page.row(y + 8, 12 + LINE * int(lines.len().min(ANSWER_LINES)));
@@ -68,7 +68,7 @@ fn draw(canvas: &mut Canvas, scene: &Scene<'_>, _: &Spec) -> Drawn {
 }
 
 /// A stop on the way. A click on one of the three checks presses the switch of its name, if there is one.
-fn station(canvas: &mut Canvas, station: &Station, place: Rect, (x, y): Point) {
+fn station(canvas: &mut Canvas, station: &FlowStage, place: Rect, (x, y): Point) {
     let lang = canvas.lang;
     let checks = [
         (Guards::Who.text(lang), "authentication", W::Authentication),
@@ -78,20 +78,22 @@ fn station(canvas: &mut Canvas, station: &Station, place: Rect, (x, y): Point) {
     let check = checks.into_iter().find(|(name, ..)| *name == station.name);
     let offered = check.and_then(|(_, key, _)| canvas.breaks.iter().find(|own| own.key == key));
     let tone = match station.passing {
-        Passing::Plain => Tone::Plain,
-        Passing::Passes => Tone::Well,
-        Passing::Holds => Tone::Warning,
-        Passing::Stops => Tone::Lost,
-        Passing::Skipped | Passing::Unreached => Tone::Off,
+        StageOutcome::Plain => Tone::Plain,
+        StageOutcome::Passes => Tone::Well,
+        StageOutcome::Holds => Tone::Warning,
+        StageOutcome::Stops => Tone::Lost,
+        StageOutcome::Skipped | StageOutcome::Unreached => Tone::Off,
     };
     canvas.open(tone, offered.cloned());
     canvas.circle("box", (x, y), 20);
     match station.passing {
-        Passing::Passes => canvas.tick("pen", (x, y)),
-        Passing::Stops => canvas.cross("strike", (x, y), 8),
-        Passing::Plain => canvas
+        StageOutcome::Passes => canvas.tick("pen", (x, y)),
+        StageOutcome::Stops => canvas.cross("strike", (x, y), 8),
+        StageOutcome::Plain => canvas
             .path("pen", &format!("M{} {}a9 9 0 0 1 18 0m-9-11a4 4 0 1 1 .1 0", x - 9, y + 10)),
-        Passing::Holds | Passing::Skipped | Passing::Unreached => canvas.sign(tone, (x, y)),
+        StageOutcome::Holds | StageOutcome::Skipped | StageOutcome::Unreached => {
+            canvas.sign(tone, (x, y))
+        }
     }
     canvas.rect("box", place);
     let (left, most) = (place.x + 7, place.w - 14);

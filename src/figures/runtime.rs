@@ -1,8 +1,8 @@
 //! The runtime stack of each node: the kubelet, CRI, the container runtime, a shim, and the containers.
 
 use crate::cluster::Role;
-use crate::dashboard::picture::{Node, Picture, Process, Topic};
-use crate::dashboard::view_context::Scene;
+use crate::dashboard::picture::{LayerKind, NodeView, Picture, ProcessView};
+use crate::dashboard::view_context::ViewContext;
 use crate::dashboard::views::figure_models;
 use crate::texts::Key as _;
 use crate::texts::dashboard::views::cluster_picture::Label;
@@ -19,8 +19,8 @@ pub(super) const KIND: Kind =
 /// From the top of a machine to its containers.
 const STACK: i32 = 206;
 
-fn draw(canvas: &mut Canvas, scene: &Scene<'_>, spec: &Spec) -> Drawn {
-    let Some(cluster) = figure_models::cluster(scene, Topic::Machines) else {
+fn draw(canvas: &mut Canvas, scene: &ViewContext<'_>, spec: &Spec) -> Drawn {
+    let Some(cluster) = figure_models::cluster_model(scene, LayerKind::Machines) else {
         return Drawn::default();
     };
     let all = figure_models::processes(scene, spec.trail());
@@ -52,7 +52,7 @@ fn draw(canvas: &mut Canvas, scene: &Scene<'_>, spec: &Spec) -> Drawn {
     drawn
 }
 
-fn stack(canvas: &mut Canvas, node: &Node, all: &[Process], place: Rect) {
+fn stack(canvas: &mut Canvas, node: &NodeView, all: &[ProcessView], place: Rect) {
     let find = |is_it: fn(Role) -> bool| {
         all.iter().find(|own| own.machine == node.name && is_it(own.role))
     };
@@ -63,15 +63,15 @@ fn stack(canvas: &mut Canvas, node: &Node, all: &[Process], place: Rect) {
     };
     let (upper, lower) = (place.row(place.y + 30, 38), place.row(place.y + 112, 38));
     let (x, shim) = (place.middle(), place.row(place.y + 168, 24));
-    wire(canvas, runtime, kubelet.runs, [(x, lower.y), (x, upper.bottom())]);
-    let works = kubelet.runs && runtime.runs;
+    wire(canvas, runtime, kubelet.is_running, [(x, lower.y), (x, upper.bottom())]);
+    let works = kubelet.is_running && runtime.is_running;
     canvas.open(if works { Tone::Plain } else { Tone::Lost }, None);
     canvas.text("e s c", (x - 13, upper.bottom() + 27), 32, "CRI");
     if !works {
         canvas.circle("box", (x, upper.bottom() + 22), 10);
         canvas.cross("pen", (x, upper.bottom() + 22), 4);
     }
-    if !runtime.runs && !canvas.narrow {
+    if !runtime.is_running && !canvas.narrow {
         let text = W::Refused.text(canvas.lang);
         canvas.text("c", (x + 15, upper.bottom() + 27), place.w / 2 - 15, text);
     }
@@ -81,7 +81,11 @@ fn stack(canvas: &mut Canvas, node: &Node, all: &[Process], place: Rect) {
     // Simplified: one box stands for the shims, of which each pod has its own.
     // Source: containerd/containerd:core/runtime/v2/README.md
     if !node.pods.is_empty() {
-        canvas.line(if runtime.runs { "wire" } else { "gap" }, (x, lower.bottom()), (x, shim.y));
+        canvas.line(
+            if runtime.is_running { "wire" } else { "gap" },
+            (x, lower.bottom()),
+            (x, shim.y),
+        );
         canvas.rect("box", shim);
         canvas.text("m q", (x, shim.y + 16), shim.w - 6, "shim → runc");
         canvas.line("wire", (x, shim.bottom()), (x, place.y + STACK - 3));

@@ -2,7 +2,7 @@
 
 use serde::{Deserialize, Serialize};
 
-use crate::dashboard::picture::Topic;
+use crate::dashboard::picture::LayerKind;
 use crate::kernel::Span;
 use crate::texts::figures::FigureError;
 use crate::texts::{Key as _, Lang};
@@ -65,11 +65,11 @@ impl Spec {
         })
     }
 
-    pub(super) fn topic(&self, lang: Lang) -> Result<Topic, String> {
-        let name = |topic: Topic| format!("{topic:?}").to_ascii_lowercase();
-        let is_it = |topic: &Topic| self.layer.is_empty() || name(*topic) == self.layer;
-        Topic::ALL.into_iter().find(is_it).ok_or_else(|| {
-            let all = Topic::ALL.map(name).join(", ");
+    pub(super) fn topic(&self, lang: Lang) -> Result<LayerKind, String> {
+        let name = |topic: LayerKind| format!("{topic:?}").to_ascii_lowercase();
+        let is_it = |topic: &LayerKind| self.layer.is_empty() || name(*topic) == self.layer;
+        LayerKind::ALL.into_iter().find(is_it).ok_or_else(|| {
+            let all = LayerKind::ALL.map(name).join(", ");
             FigureError::NoLayer.fill(lang, &[("name", &self.layer), ("all", &all)])
         })
     }

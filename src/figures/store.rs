@@ -1,8 +1,10 @@
 //! The key-value store: the API server, etcd's members, and some of the keys that they hold.
 
 use crate::cluster::Role;
-use crate::dashboard::picture::{Cluster, Member, Process, Shut, Standing, StoredKey, Topic};
-use crate::dashboard::view_context::Scene;
+use crate::dashboard::picture::{
+    ClusterPicture, EtcdMemberState, EtcdMemberView, LayerKind, ProcessView, StoredKey, WriteOutage,
+};
+use crate::dashboard::view_context::ViewContext;
 use crate::dashboard::views::figure_models;
 use crate::texts::Key as _;
 use crate::texts::dashboard::views::cluster_picture::Label;
@@ -16,8 +18,8 @@ pub(super) const KIND: Kind = Kind { name: "store", view: "etcd", fits: raft::fi
 /// The most keys that are shown.
 const KEYS_MAX: usize = 10;
 
-fn draw(canvas: &mut Canvas, scene: &Scene<'_>, spec: &Spec) -> Drawn {
-    let Some(cluster) = figure_models::cluster(scene, Topic::Machines) else {
+fn draw(canvas: &mut Canvas, scene: &ViewContext<'_>, spec: &Spec) -> Drawn {
+    let Some(cluster) = figure_models::cluster_model(scene, LayerKind::Machines) else {
         return Drawn::default();
     };
     let all = figure_models::processes(scene, spec.trail());
@@ -26,10 +28,10 @@ fn draw(canvas: &mut Canvas, scene: &Scene<'_>, spec: &Spec) -> Drawn {
     let api = page.inset(page.w / 4).row(page.y, 38);
     let band = page.row(api.bottom() + 44, 118);
     let shut = cluster.shut.map(|own| match own {
-        Shut::NoLeader => Label::NoLeader,
-        Shut::NoMajority => Label::NoMajority,
-        Shut::NoApi => Label::NoApi,
-        Shut::NoSpace => Label::NoSpace,
+        WriteOutage::NoLeader => Label::NoLeader,
+        WriteOutage::NoMajority => Label::NoMajority,
+        WriteOutage::NoApi => Label::NoApi,
+        WriteOutage::NoSpace => Label::NoSpace,
     });
     let way = [(page.middle(), api.bottom()), (page.middle(), band.y)];
     canvas.open(if shut.is_some() { Tone::Lost } else { Tone::Well }, None);
@@ -50,8 +52,13 @@ fn draw(canvas: &mut Canvas, scene: &Scene<'_>, spec: &Spec) -> Drawn {
 }
 
 /// The members as disks; gives them in sentences.
-fn members(canvas: &mut Canvas, cluster: &Cluster, all: &[Process], band: Rect) -> Vec<String> {
-    let (lang, (up, voters)) = (canvas.lang, Member::voters(&cluster.etcd));
+fn members(
+    canvas: &mut Canvas,
+    cluster: &ClusterPicture,
+    all: &[ProcessView],
+    band: Rect,
+) -> Vec<String> {
+    let (lang, (up, voters)) = (canvas.lang, EtcdMemberView::voters(&cluster.etcd));
     let counts = [("up", up), ("all", voters), ("need", voters / 2 + 1)];
     let mut text = vec![W::Majority.fill(lang, &counts.map(|(name, own)| (name, own.to_string())))];
     canvas.rect("band", band);
@@ -69,7 +76,7 @@ fn members(canvas: &mut Canvas, cluster: &Cluster, all: &[Process], band: Rect) 
             "box",
             &format!("M{} {y}a22 7 0 0 1 44 0v28a22 7 0 0 1-44 0zm0 0a22 7 0 0 0 44 0", x - 22),
         );
-        if member.standing == Standing::Leader {
+        if member.standing == EtcdMemberState::Leader {
             raft::star(canvas, (x, y + 20));
         } else if member.standing.is_down() {
             canvas.cross("pen", (x, y + 20), 7);

@@ -1,11 +1,11 @@
 //! A screen as the page draws it: rows of runs of cells, the same in sentences, and the keys.
 
 use prova_dashboard::app::App;
-use prova_dashboard::cells::{Hit, What, draw};
-use prova_dashboard::key_press::{Press, named};
+use prova_dashboard::cells::{Hit, HitTarget, draw};
+use prova_dashboard::key_press::{KeyPress, parse_key};
 use prova_dashboard::plain_text_renderer;
-use prova_dashboard::screen_model::{Hint, Screen};
-use prova_dashboard::screen_reader::spoken;
+use prova_dashboard::screen_model::{KeyHint, Screen};
+use prova_dashboard::screen_reader::describe_page_with_targets;
 use prova_dashboard::theme::rgb;
 use prova_run::narration::number_format;
 use ratatui::buffer::{Buffer, Cell};
@@ -39,7 +39,7 @@ pub(crate) fn of(app: &mut App, hits: &mut Vec<Hit>) -> Value {
         rows.take(usize::from(height.saturating_sub(1))).map(|row| runs(row, ground)).collect();
     let area = |hit: &Hit| {
         let Rect { x, y, width, height } = hit.area;
-        json!([x, y, width, height, hit.what == What::Strip])
+        json!([x, y, width, height, hit.what == HitTarget::Strip])
     };
     let is_typing = app.is_typing() || screen.overlay.as_ref().is_some_and(|it| it.input.is_some());
     let hints = screen.bar.iter().filter(|hint| hint.key != "q").chain([&screen.more]);
@@ -80,7 +80,7 @@ fn chosen(screen: &Screen) -> Option<String> {
         Some(over) => (&over.page, over.chosen.as_ref()?),
         None => panel().and_then(|panel| Some((&*panel.page, panel.chosen.as_ref()?)))?,
     };
-    let mut all = spoken(page, screen.lang).into_iter();
+    let mut all = describe_page_with_targets(page, screen.lang).into_iter();
     all.find(|sentence| sentence.stop.as_ref() == Some(stop)).map(|sentence| sentence.text)
 }
 
@@ -92,24 +92,24 @@ fn run(app: &App, screen: &Screen) -> Option<Value> {
         "playing": app.is_playing(),
         "share": u64::try_from(share).ok(),
         "time": number_format::moment(screen.lang, now),
-        "pace": app.pace_in_words(),
+        "pace": app.speed_label(),
         "digest": app.digest().map(|digest| digest.to_string()),
     }))
 }
 
 /// A hint of the key bar with the keys that it names: one, or a pair such as `↑↓`.
-fn key(hint: &Hint) -> Value {
+fn key(hint: &KeyHint) -> Value {
     let several = || {
         let words: Vec<&str> = hint.key.split([' ', '/']).collect();
         let letters = || {
             let arrows = hint.key.chars().filter(|sign| "←↑→↓".contains(*sign));
             let shift = if hint.key.starts_with('⇧') { "⇧" } else { "" };
-            arrows.filter_map(|arrow| named(&format!("{shift}{arrow}"))).collect()
+            arrows.filter_map(|arrow| parse_key(&format!("{shift}{arrow}"))).collect()
         };
-        words.into_iter().map(named).collect::<Option<Vec<Press>>>().unwrap_or_else(letters)
+        words.into_iter().map(parse_key).collect::<Option<Vec<KeyPress>>>().unwrap_or_else(letters)
     };
-    let presses = named(&hint.key).map_or_else(several, |press| vec![press]);
-    let presses = presses.iter().filter(|_| !hint.said.is_empty()).map(Press::to_string);
+    let presses = parse_key(&hint.key).map_or_else(several, |press| vec![press]);
+    let presses = presses.iter().filter(|_| !hint.said.is_empty()).map(KeyPress::to_string);
     json!({ "label": hint.key, "word": hint.word, "presses": presses.collect::<Vec<_>>() })
 }
 

@@ -6,7 +6,7 @@ use prova_course::exercise_attempt::MORE_SEEDS;
 use prova_course::exercise_revision::RevisionStatus;
 use prova_course::exercise_schema::localized_exercise;
 use prova_course::{Exercise, Submission};
-use prova_dashboard::app::{App, News};
+use prova_dashboard::app::{App, GradingUpdate};
 use prova_dashboard::hosting;
 use prova_dashboard::page_model::Role;
 use prova_texts::Key as _;
@@ -40,7 +40,7 @@ impl Grader {
         let exercise = localized_exercise(id, app.look().lang).and_then(|loaded| loaded.value);
         *self = Grader { exercise, ..Grader::default() };
         let Some(exercise) = &self.exercise else { return };
-        let Ok(()) = hosting::lay_out(exercise, store);
+        let Ok(()) = hosting::create_exercise_files(exercise, store);
         if let Some(notice) = exercise.legacy_format_notice(store) {
             app.tell(Role::Warning, notice);
         }
@@ -50,8 +50,8 @@ impl Grader {
     /// The start again; what the learner had is kept under other names.
     pub(crate) fn reset(&mut self, app: &mut App, store: &mut Store) {
         let Some(exercise) = &self.exercise else { return };
-        let Ok(old) = hosting::put_away_work(exercise, store);
-        let Ok(()) = hosting::lay_out(exercise, store);
+        let Ok(old) = hosting::back_up_learner_files(exercise, store);
+        let Ok(()) = hosting::create_exercise_files(exercise, store);
         let args = [("file", exercise.desk_file()), ("old", old.unwrap_or_else(|| "-".to_owned()))];
         self.is_uncounted = false;
         self.restart(app, store, false);
@@ -69,7 +69,7 @@ impl Grader {
     fn restart(&mut self, app: &mut App, store: &Store, is_saved: bool) {
         let Some(exercise) = &self.exercise else { return };
         app.set_revision(RevisionStatus::from_workspace(exercise, store));
-        app.news(News::Judging);
+        app.news(GradingUpdate::Judging);
         self.is_uncounted |= is_saved;
         self.job = Some(Job::FirstSeed);
     }
@@ -90,8 +90,7 @@ impl Grader {
             Job::FirstSeed => {
                 let is_saved = std::mem::take(&mut self.is_uncounted);
                 let (news, more) = hosting::grade(exercise, store, lang, is_saved);
-                let is_awaited =
-                    matches!(&news, News::Judged { attempt, .. } if attempt.verdict.passed());
+                let is_awaited = matches!(&news, GradingUpdate::Judged { attempt, .. } if attempt.verdict.passed());
                 let seeds = |work| Job::Seeds { work, left: MORE_SEEDS, is_awaited };
                 self.job = more.map(Box::new).map(seeds);
                 app.news(news);

@@ -4,8 +4,8 @@ use std::collections::BTreeSet;
 
 use prova_dashboard::app::{App, DisplayOptions};
 use prova_dashboard::cells::Hit;
-use prova_dashboard::default_key_bindings::{Command, row_named};
-use prova_dashboard::key_press::{Press, named};
+use prova_dashboard::default_key_bindings::{Command, find_binding_by_name};
+use prova_dashboard::key_press::{KeyPress, parse_key};
 use prova_dashboard::theme::{THEMES, Theme};
 use prova_dashboard::{hosting, plain_text_renderer};
 use prova_run::kernel::Span;
@@ -106,7 +106,7 @@ impl Host {
         match request {
             Request::Tick { millis, idle } => self.is_dirty = self.tick(millis, idle) || was_dirty,
             Request::Size(columns, rows) => self.resize((columns, rows)),
-            Request::Dark(is_dark) => self.app.look_mut().theme = theme(is_dark),
+            Request::Dark(is_dark) => self.app.display_options_mut().theme = theme(is_dark),
             Request::Link { fragment, anyway } => self.open_link(&fragment, anyway),
             Request::Address => self.address(),
             Request::Share => self.share(),
@@ -127,10 +127,12 @@ impl Host {
         // The reader's own move leads elsewhere than a link.
         self.expected_digest = None;
         match input {
-            Input::Key(name) => named(&name).into_iter().for_each(|press| self.app.press(press)),
+            Input::Key(name) => {
+                parse_key(&name).into_iter().for_each(|press| self.app.press(press))
+            }
             Input::Type(text) => {
                 for letter in text.chars().filter(|letter| !letter.is_control()) {
-                    self.app.press(Press::letter(letter));
+                    self.app.press(KeyPress::letter(letter));
                 }
             }
             Input::Paste(text) => self.app.paste(&text),
@@ -139,7 +141,8 @@ impl Host {
                 hosting::click(&mut self.app, &self.hits, (column, row), false);
             }
             Input::Choose(number) => {
-                if let Some((focus, stop)) = plain_text_renderer::choice(&self.app.screen(), number)
+                if let Some((focus, stop)) =
+                    plain_text_renderer::sentence_target(&self.app.screen(), number)
                 {
                     self.app.stand(focus, &stop);
                     self.app.point(focus, &stop);
@@ -155,9 +158,9 @@ impl Host {
     }
 
     fn button(&mut self, name: &str) {
-        match row_named(name).map(|row| row.command) {
+        match find_binding_by_name(name).map(|row| row.command) {
             Some(Command::Lessons) => self.app.go_home(),
-            Some(command) => self.app.push_button(command),
+            Some(command) => self.app.press_button(command),
             None => self.warn(format!("no command is called {name}")),
         }
     }

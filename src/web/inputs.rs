@@ -7,7 +7,7 @@ use base64::engine::general_purpose::STANDARD;
 use prova_course::embedded_assets::WorkspaceSources;
 use prova_course::scenario_translations::ScenarioTranslations;
 use prova_course::{load_submission, ron_loader};
-use prova_dashboard::app::Opened;
+use prova_dashboard::app::LoadedScenario;
 use prova_dashboard::page_model::Role;
 use prova_run::scenario::diagnostic::{Diagnostic, Severity};
 use prova_run::scenario::limits::FINDINGS_SHOWN;
@@ -114,7 +114,9 @@ impl Host {
         ScenarioTranslations::of(lang).put_into(&mut plan);
         (self.expected_digest, self.link_steps_left) = (None, None);
         self.app.hush();
-        if let Err(why) = self.app.open(Opened { name, text, plan: Arc::new(plan), lesson: None }) {
+        if let Err(why) =
+            self.app.open(LoadedScenario { name, text, plan: Arc::new(plan), lesson: None })
+        {
             self.warn(why);
         }
     }

@@ -7,11 +7,11 @@ use std::sync::Arc;
 use prova_course::embedded_assets::{self, EmbeddedSources};
 use prova_course::ron_loader;
 use prova_course::scenario_translations::ScenarioTranslations;
-use prova_dashboard::app::Opened;
+use prova_dashboard::app::LoadedScenario;
 use prova_dashboard::default_key_bindings::Command;
-use prova_dashboard::hosting::{chapter_ids, link_version, meant};
+use prova_dashboard::hosting::{chapter_ids, find_chapter, link_version};
 use prova_dashboard::page_model::Role;
-use prova_dashboard::views::view_named;
+use prova_dashboard::views::find_view;
 use prova_run::scenario::insert_source_entry::{moved, with_entries, with_field};
 use prova_run::scenario::source::Sources;
 use prova_run::scenario::{Overrides, load};
@@ -75,7 +75,7 @@ fn unknown(name: &str, lang: Lang) -> String {
 }
 
 /// Loads the run of a link.
-fn opened(moment: &Moment, lang: Lang) -> Result<Opened, String> {
+fn opened(moment: &Moment, lang: Lang) -> Result<LoadedScenario, String> {
     let scenario = moment.scenario.as_deref().unwrap_or("link");
     let text = moment.text.clone().or_else(|| built_in(scenario));
     let mut text = text.ok_or_else(|| unknown(scenario, lang))?;
@@ -98,9 +98,9 @@ fn opened(moment: &Moment, lang: Lang) -> Result<Opened, String> {
     }
     ScenarioTranslations::of(lang).put_into(&mut plan);
     let chapters = chapter_ids();
-    let chapter = |name: &String| meant(name, &chapters).ok_or_else(|| unknown(name, lang));
+    let chapter = |name: &String| find_chapter(name, &chapters).ok_or_else(|| unknown(name, lang));
     let lesson = moment.lesson.as_ref().map(chapter).transpose()?.map(str::to_owned);
-    Ok(Opened { name, text: Some(text), plan: Arc::new(plan), lesson })
+    Ok(LoadedScenario { name, text: Some(text), plan: Arc::new(plan), lesson })
 }
 
 impl Host {
@@ -126,7 +126,7 @@ impl Host {
 
     fn follow(&mut self, link: Link) -> Result<(), String> {
         let (lang, chapters) = (self.lang(), chapter_ids());
-        let chapter = |name: &str| meant(name, &chapters).ok_or_else(|| unknown(name, lang));
+        let chapter = |name: &str| find_chapter(name, &chapters).ok_or_else(|| unknown(name, lang));
         match link {
             Link::Resume => self.app.resume_course(None),
             Link::Home => self.app.go_home(),
@@ -150,16 +150,16 @@ impl Host {
         self.app.open(opened(&moment, lang)?)?;
         self.app.hush();
         self.link_steps_left = (!is_listed(&moment)).then_some(self.link_steps);
-        self.app.limit_playing_ahead(self.link_steps_left);
+        self.app.limit_lookahead(self.link_steps_left);
         match moment.at.as_deref().map(|words| (words, link::time(words))) {
             Some((_, Some(at))) => self.app.seek(at, moment.step),
-            Some((words, None)) => self.app.seek_words(words)?,
+            Some((words, None)) => self.app.seek_to_text(words)?,
             None => {}
         }
         self.expected_digest = moment.digest;
-        self.count_link_steps(self.app.steps_at_once());
+        self.count_link_steps(self.app.initial_seek_steps());
         if let Some(name) = moment.view {
-            self.app.command(Command::View(view_named(&name).ok_or_else(|| unknown(&name, lang))?));
+            self.app.command(Command::View(find_view(&name).ok_or_else(|| unknown(&name, lang))?));
         }
         Ok(())
     }

@@ -7,7 +7,7 @@ use prova_course::embedded_assets::{self, WORKSPACE_DIR};
 use prova_course::learner_progress::{VERSION, parse};
 use prova_course::lesson_progress::LessonProgress;
 use prova_course::progress_recovery::recover;
-use prova_dashboard::hosting::{self, LESSONS, PROGRESS};
+use prova_dashboard::hosting::{self, LESSONS_FILE, PROGRESS_FILE};
 use prova_run::scenario::format_version::LaterVersion;
 use prova_texts::Key as _;
 
@@ -22,7 +22,7 @@ const TYPED: &str = "manifest.yaml";
 pub(crate) fn kind_of(text: &str) -> Option<&'static str> {
     let has = |field: &str| text.lines().any(|line| line.trim_start().starts_with(field));
     let is_ron = text.trim_start().starts_with('(') && has("version:");
-    [("exercises:", PROGRESS), ("chapters:", LESSONS)]
+    [("exercises:", PROGRESS_FILE), ("chapters:", LESSONS_FILE)]
         .into_iter()
         .find_map(|(field, file)| (is_ron && has(field)).then_some(file))
 }
@@ -66,15 +66,15 @@ impl Host {
     }
 
     fn update_progress(&mut self, change: impl FnOnce(&mut LearnerProgress, &LearnerProgress)) {
-        let recover = |text: &str| recover(PROGRESS, text.as_bytes()).progress;
-        let read = |text: &str| parse(PROGRESS, text).value;
-        let Some(mut stored) = self.stored(PROGRESS, read, recover) else { return };
-        let before = self.store.text(PROGRESS).map(|_| stored.clone()).unwrap_or_default();
+        let recover = |text: &str| recover(PROGRESS_FILE, text.as_bytes()).progress;
+        let read = |text: &str| parse(PROGRESS_FILE, text).value;
+        let Some(mut stored) = self.stored(PROGRESS_FILE, read, recover) else { return };
+        let before = self.store.text(PROGRESS_FILE).map(|_| stored.clone()).unwrap_or_default();
         change(&mut stored, self.app.progress());
         if stored != before {
-            self.store.put(PROGRESS, &stored.to_text());
+            self.store.put(PROGRESS_FILE, &stored.to_text());
         }
-        self.app.take_progress(&stored);
+        self.app.merge_progress(&stored);
     }
 
     /// Stores the record of one exercise.
@@ -90,18 +90,19 @@ impl Host {
     /// The same for the lessons; the place of this tab counts. Only `is_due` stores the result, or two
     /// tabs would answer each other for ever.
     pub(crate) fn merge_lessons(&mut self, is_due: bool) {
-        let stored = self.stored(LESSONS, LessonProgress::parse, |_| LessonProgress::default());
+        let stored =
+            self.stored(LESSONS_FILE, LessonProgress::parse, |_| LessonProgress::default());
         let Some(mut merged) = stored else { return };
         merged.take(self.app.lessons());
         if is_due {
-            self.store.put(LESSONS, &merged.to_text());
+            self.store.put(LESSONS_FILE, &merged.to_text());
         }
         self.app.set_lessons(merged);
     }
 
     /// The chapter at which a reload would resume.
     pub(crate) fn stored_chapter(&self) -> Option<String> {
-        Some(LessonProgress::parse(self.store.text(LESSONS)?)?.last)
+        Some(LessonProgress::parse(self.store.text(LESSONS_FILE)?)?.last)
     }
 
     /// Takes in a file as another tab has stored it.
@@ -109,12 +110,12 @@ impl Host {
         let is_removed = text.is_none();
         self.store.mirror(name, text);
         match name {
-            PROGRESS | LESSONS if is_removed => {}
-            PROGRESS => self.merge_progress(),
-            LESSONS => self.merge_lessons(conflict),
+            PROGRESS_FILE | LESSONS_FILE if is_removed => {}
+            PROGRESS_FILE => self.merge_progress(),
+            LESSONS_FILE => self.merge_lessons(conflict),
             _ => {
                 if let Some(exercise) = &self.grader.exercise {
-                    let Ok(()) = hosting::lay_out(exercise, &mut self.store);
+                    let Ok(()) = hosting::create_exercise_files(exercise, &mut self.store);
                 }
                 self.grader.changed(name, &mut self.app, &self.store, false);
             }
@@ -147,9 +148,9 @@ impl Host {
     fn import_progress(&mut self, kind: &str, text: &str) -> Web {
         if LaterVersion::of_text(text, VERSION).is_some() {
             return Web::Later;
-        } else if kind == PROGRESS {
+        } else if kind == PROGRESS_FILE {
             let Some(progress) = parse(kind, text).value else { return Web::Unreadable };
-            self.app.take_progress(&progress);
+            self.app.merge_progress(&progress);
             self.merge_progress();
         } else {
             let Some(mut lessons) = LessonProgress::parse(text) else { return Web::Unreadable };

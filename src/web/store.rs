@@ -140,7 +140,7 @@ impl FileStore for Store {
         Ok(())
     }
 
-    fn put_away(&mut self, name: &str) -> Result<Option<String>, Infallible> {
+    fn move_to_backup(&mut self, name: &str) -> Result<Option<String>, Infallible> {
         Ok(self.set_aside(name, ".eski"))
     }
 }

@@ -1,7 +1,7 @@
 //! The chart of the metrics view, and the causal chain from a pod back to the load.
 
 use prova::dashboard::app::{App, DisplayOptions};
-use prova::dashboard::picture::{Chart, Picture};
+use prova::dashboard::picture::{MetricsChart, Picture};
 use prova::dashboard::plain_text_renderer::sentences;
 
 use crate::stage::{English, keys, open, open_text, screen_text};
@@ -50,7 +50,7 @@ spec:
 const CPU: &str = "{cpu: 200m}";
 const QUICK: &str = "maxReplicas: 3\n  behavior: {scaleDown: {stabilizationWindowSeconds: 90}}";
 
-fn chart(app: &mut App) -> Chart {
+fn chart(app: &mut App) -> MetricsChart {
     let screen = app.screen();
     let Some(Picture::Chart(chart)) = screen.panels[0].page.picture() else { panic!("a chart") };
     (**chart).clone()
@@ -58,7 +58,7 @@ fn chart(app: &mut App) -> Chart {
 
 fn formula_at(app: &mut App, moment: &str) -> String {
     keys(app, &format!("g {moment} enter"));
-    chart(app).formula.expect("an autoscaler is shown").sentence()
+    chart(app).formula.expect("an autoscaler is shown").to_sentence()
 }
 
 fn assert_in_order(text: &str, parts: &[&str]) {
@@ -91,7 +91,7 @@ fn a_moment_has_one_chart_however_it_was_reached() {
     let first = chart(&mut app);
     keys(&mut app, "g 300s enter g 100s enter");
     assert_eq!(chart(&mut app), first);
-    let curves = first.plots.iter().flat_map(|plot| plot.wanted.iter().chain([&plot.actual]));
+    let curves = first.plots.iter().flat_map(|plot| plot.desired.iter().chain([&plot.actual]));
     assert!(curves.flat_map(|curve| &curve.points).all(|(at, _)| *at <= first.now));
 }
 

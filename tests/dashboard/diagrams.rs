@@ -2,7 +2,7 @@
 //! its way to the disk, a table of addresses. Each marks where it ends, and answers "why?".
 
 use prova::dashboard::app::{App, DisplayOptions};
-use prova::dashboard::flow_diagram_model::{Diagram, Passing};
+use prova::dashboard::flow_diagram_model::{Diagram, StageOutcome};
 use prova::dashboard::page_model::Block;
 use prova::dashboard::plain_text_renderer::sentences;
 use prova::dashboard::theme::Theme;
@@ -27,11 +27,11 @@ fn diagram(app: &mut App) -> Diagram {
 /// The station at which the way ends, and its word; nothing behind it is reached.
 fn end(app: &mut App) -> String {
     let stations = diagram(app).stations;
-    let Some(place) = stations.iter().position(|one| one.passing == Passing::Stops) else {
-        assert!(stations.iter().all(|one| one.passing != Passing::Unreached), "{stations:?}");
+    let Some(place) = stations.iter().position(|one| one.passing == StageOutcome::Stops) else {
+        assert!(stations.iter().all(|one| one.passing != StageOutcome::Unreached), "{stations:?}");
         return String::new();
     };
-    assert!(stations[place + 1..].iter().all(|one| one.passing == Passing::Unreached));
+    assert!(stations[place + 1..].iter().all(|one| one.passing == StageOutcome::Unreached));
     format!("{}: {}", stations[place].name, stations[place].word)
 }
 
@@ -105,10 +105,10 @@ fn a_secret_is_readable_until_it_is_written_anew() {
     why_says(&mut app, &["en son şu anahtar yazıldı: /registry/"]);
     keys(&mut app, "/ secrets/default/kasa enter enter");
     let disk = |app: &mut App| diagram(app).stations.pop().expect("a disk").passing;
-    assert_eq!(disk(&mut app), Passing::Holds);
+    assert_eq!(disk(&mut app), StageOutcome::Holds);
     why_says(&mut app, &["olduğu gibi yazıldı", "kubectl apply"]);
     keys(&mut app, "g 250s enter");
-    assert_eq!(disk(&mut app), Passing::Passes);
+    assert_eq!(disk(&mut app), StageOutcome::Passes);
     why_says(&mut app, &["şifreleyip yazdı"]);
 }
 

@@ -70,7 +70,9 @@ fn every_chapter_leads_to_the_next_and_the_last_to_the_overview() {
         last = card.paragraphs().join("\n");
         assert!(!last.contains("açılamadı") && !last.contains("{{"), "{}: {last}", card.chapter);
         let line = if part(&card) == "kubectl" { "esc x" } else { "enter" };
-        prova::dashboard::key_press::line_of_keys(line).into_iter().for_each(|it| app.press(it));
+        prova::dashboard::key_press::parse_key_sequence(line)
+            .into_iter()
+            .for_each(|it| app.press(it));
     }
     assert_eq!(chapters.len(), embedded_assets::chapters().len(), "{chapters:?}");
     assert!(last.contains("Kursun sonuna geldiniz"), "{last}");

@@ -5,8 +5,8 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use prova::course::LearnerProgress;
-use prova::dashboard::app::{App, DisplayOptions, Opened};
-use prova::dashboard::key_press::{Key, Press, line_of_keys};
+use prova::dashboard::app::{App, DisplayOptions, LoadedScenario};
+use prova::dashboard::key_press::{Key, KeyPress, parse_key_sequence};
 use prova::kernel::{Digest, SimTime, Span};
 use prova::lab::{Options, Run, Timeline};
 use prova::scenario::source::Texts;
@@ -24,13 +24,14 @@ fn large() -> (Arc<Plan>, App) {
         DisplayOptions { size: (160, 24), ..DisplayOptions::default() },
         LearnerProgress::default(),
     );
-    app.open(Opened { name, text, plan: plan.clone(), lesson: None }).expect("a checked plan");
+    app.open(LoadedScenario { name, text, plan: plan.clone(), lesson: None })
+        .expect("a checked plan");
     (plan, app)
 }
 
 /// Keys, and no time passes.
 fn only_keys(app: &mut App, line: &str) {
-    line_of_keys(line).into_iter().for_each(|press| app.press(press));
+    parse_key_sequence(line).into_iter().for_each(|press| app.press(press));
 }
 
 /// The number of steps in the top line.
@@ -54,12 +55,12 @@ fn digest_at(plan: &Arc<Plan>, step: u64) -> Digest {
 #[test]
 fn every_long_way_in_a_large_cluster_can_be_left_and_ends_where_it_should() {
     let (plan, mut app) = large();
-    app.press(Press::of(Key::End));
+    app.press(KeyPress::of(Key::End));
     assert!(app.is_chasing() && app.screen().top.letters().contains("gidiyor"));
     app.tick(Span::ZERO);
     // Views and questions work on the way.
     only_keys(&mut app, "2 ? esc");
-    app.press(Press::of(Key::Esc));
+    app.press(KeyPress::of(Key::Esc));
     assert!(!app.is_chasing(), "it is left");
     assert!(notice(&mut app).contains("Yarıda durduruldu"), "{}", notice(&mut app));
     let half = step(&mut app);
@@ -117,7 +118,7 @@ fn a_branch_of_a_large_cluster_is_played_to_the_present_and_compared_on_its_way(
     keys(&mut app, "g 20s enter");
     only_keys(&mut app, "f enter");
     assert!(app.is_chasing() && screen_text(&mut app).contains("gidiyor"));
-    app.press(Press::of(Key::Esc));
+    app.press(KeyPress::of(Key::Esc));
     assert!(!app.is_chasing(), "the comparison is closed");
     keys(&mut app, "f enter");
     assert!(!app.is_chasing() && screen_text(&mut app).contains("Fark"));

@@ -3,7 +3,7 @@
 use prova::dashboard::app::{App, DisplayOptions, Effect};
 use prova::dashboard::default_key_bindings::Command;
 use prova::dashboard::key_bindings_parser;
-use prova::dashboard::key_press::Press;
+use prova::dashboard::key_press::KeyPress;
 use prova::dashboard::plain_text_renderer::sentences;
 use prova::kernel::Span;
 
@@ -92,7 +92,7 @@ fn a_watch_follows_the_clock_until_it_is_stopped_or_time_goes_back() {
         app.tick(Span::millis(100));
     }
     assert_has(&said(&mut app), "NotReady");
-    app.press(Press::ctrl('c'));
+    app.press(KeyPress::ctrl('c'));
     assert_eq!(app.effects(), [], "Ctrl-C stops the command, not the dashboard");
     assert!(app.screen().console.is_some_and(|console| console.status.is_none()));
     run(&mut app, "get nodes -w");
@@ -149,6 +149,6 @@ fn a_key_file_that_already_uses_the_key_of_the_prompt_keeps_it() {
     let keys =
         key_bindings_parser::parse("tuslar.ron", r#"(version: 1, keys: {"why": ["K"]})"#).value;
     let keys = keys.expect("the file is valid");
-    assert_eq!(keys.command_of(Press::letter('K')), Some(Command::Why));
+    assert_eq!(keys.command_of(KeyPress::letter('K')), Some(Command::Why));
     assert_eq!(keys.keys(Command::Kubectl), []);
 }

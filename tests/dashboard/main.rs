@@ -28,9 +28,9 @@ mod view_pages;
 mod views;
 
 use prova::dashboard::app::{App, DisplayOptions, Effect};
-use prova::dashboard::default_key_bindings::{BINDINGS, Binding, Command};
+use prova::dashboard::default_key_bindings::{BINDINGS, Command, KeyBinding};
 use prova::dashboard::effective_keymap::Keymap;
-use prova::dashboard::key_press::{Key, Press};
+use prova::dashboard::key_press::{Key, KeyPress};
 use prova::dashboard::plain_text_renderer::sentences;
 use prova::dashboard::screen_export::{ansi, cells, svg, text};
 use prova::dashboard::theme::{THEMES, Theme};
@@ -104,9 +104,9 @@ fn golden_screens_of_what_lies_over_a_view() {
 #[test]
 fn the_node_failure_can_be_played_rewound_explained_forked_and_compared() {
     let mut app = open("node-failure", DisplayOptions::default());
-    app.press(Press::letter(' '));
+    app.press(KeyPress::letter(' '));
     assert!(app.tick(Span::millis(1_000)), "playing moves at once");
-    app.press(Press::letter(' '));
+    app.press(KeyPress::letter(' '));
     assert!(!app.is_chasing());
     // Past the crash, and step back over it.
     keys(&mut app, "g 60s enter right right right");
@@ -119,7 +119,7 @@ fn the_node_failure_can_be_played_rewound_explained_forked_and_compared() {
     keys(&mut app, "g 440s enter 2");
     let pod = stage::newest_pod(&mut app);
     app.point(prova::dashboard::app::Focus::Main, &pod);
-    app.press(Press::letter('w'));
+    app.press(KeyPress::letter('w'));
     let why = screen_text(&mut app);
     assert!(why.contains("n2") && why.contains("Neden?"), "{why}");
     assert!(
@@ -152,11 +152,11 @@ fn every_key_of_the_bar_does_what_the_table_says_and_help_is_the_table() {
     let mut app =
         open("node-failure", DisplayOptions { size: (200, 60), ..DisplayOptions::default() });
     let (bar, table) = (app.screen().bar, Keymap::default());
-    let shown = |row: &Binding| table.shown(row.command);
+    let shown = |row: &KeyBinding| table.shown(row.command);
     for hint in &bar {
         // Tab says where it leads, all others what they do.
-        let leads = |row: &Binding| row.command == Command::Panel && shown(row) == hint.key;
-        let names = |row: &Binding| row.bar.is_some_and(|bar| bar.tr == hint.word);
+        let leads = |row: &KeyBinding| row.command == Command::Panel && shown(row) == hint.key;
+        let names = |row: &KeyBinding| row.bar.is_some_and(|bar| bar.tr == hint.word);
         let row = BINDINGS.iter().find(|row| names(row) || leads(row));
         let both = ["←→", "⇧←→"].contains(&hint.key.as_str());
         assert!(row.is_some_and(|row| both || shown(row).starts_with(&hint.key)), "{hint:?}");
@@ -168,7 +168,7 @@ fn every_key_of_the_bar_does_what_the_table_says_and_help_is_the_table() {
     }
     for view in VIEWS {
         assert!(help.contains(view.name.tr), "{}", view.id);
-        let opens = |key| matches!(table.command_of(Press::letter(key)), Some(Command::View(_)));
+        let opens = |key| matches!(table.command_of(KeyPress::letter(key)), Some(Command::View(_)));
         assert!(view.key.is_none_or(opens), "{}", view.id);
     }
 }
@@ -281,7 +281,7 @@ fn wrong_words_are_answered_and_nothing_typed_is_lost() {
         assert!(told.contains(code), "{words}: {told}");
         keys(&mut app, "esc");
     }
-    app.press(Press::letter('%'));
+    app.press(KeyPress::letter('%'));
     assert!(app.screen().notice.is_some_and(|notice| notice.letters().contains('?')));
 }
 
@@ -328,7 +328,7 @@ fn ctrl_c_quits_from_everywhere() {
     for line in ["", "g", ":", "c", "tab", "?"] {
         let mut app = open("node-failure", DisplayOptions::default());
         keys(&mut app, line);
-        app.press(Press { key: Key::Letter('c'), shift: false, ctrl: true });
+        app.press(KeyPress { key: Key::Letter('c'), shift: false, ctrl: true });
         assert_eq!(app.effects(), [Effect::Quit], "{line}");
     }
 }

@@ -3,7 +3,7 @@
 use prova::course::exercise_attempt::MORE_SEEDS;
 use prova::course::lesson_steps::{LessonStep, load_lesson};
 use prova::course::{LearnerProgress, exercise};
-use prova::dashboard::app::{App, DisplayOptions, Effect, News};
+use prova::dashboard::app::{App, DisplayOptions, Effect, GradingUpdate};
 use prova::dashboard::plain_text_renderer::sentences;
 use prova::texts::Lang;
 
@@ -53,7 +53,7 @@ fn enter_waits_while_the_status_line_counts_the_further_runs() {
         let text = screen_text(&mut app);
         assert!(text.contains(&format!("yeniden deneniyor ({played}/20); bekleyin.")), "{text}");
         assert_eq!(app.effects(), []);
-        app.news(News::Seed { seed, lines: Vec::new() });
+        app.news(GradingUpdate::Seed { seed, lines: Vec::new() });
     }
     assert!(screen_text(&mut app).contains("Çözüldü"));
 }
@@ -83,7 +83,7 @@ fn an_incident_is_marked_on_its_card_in_the_overview_and_in_the_list() {
     keys(&mut app, "l vaka");
     let text = screen_text(&mut app);
     assert!(text.contains("03-x-") && !text.contains("03-a-"), "{text}");
-    app.press(prova::dashboard::key_press::Press::ctrl('u'));
+    app.press(prova::dashboard::key_press::KeyPress::ctrl('u'));
     assert!(screen_text(&mut app).contains("01-a-"));
 }
 

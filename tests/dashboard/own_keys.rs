@@ -3,7 +3,7 @@
 use prova::course::LearnerProgress;
 use prova::dashboard::app::{App, DisplayOptions, Effect};
 use prova::dashboard::key_bindings_parser::parse;
-use prova::dashboard::key_press::{Key, Press};
+use prova::dashboard::key_press::{Key, KeyPress};
 use prova::dashboard::plain_text_renderer;
 use prova::dashboard::views::VIEWS;
 use prova::texts::Lang;
@@ -91,7 +91,7 @@ fn lists_are_read_with_own_keys_and_questions_with_their_fixed_ones() {
     );
     keys(&mut app, "backspace backspace backspace ctrl+n ctrl+n");
     let place = app.screen().overlay.expect("a list").chosen;
-    app.press(Press::of(Key::Up));
+    app.press(KeyPress::of(Key::Up));
     assert_ne!(app.screen().overlay.expect("a list").chosen, place);
     keys(&mut app, "esc");
     assert!(app.screen().overlay.is_none());

@@ -6,7 +6,7 @@
 use prova::dashboard::app::{App, DisplayOptions, Focus};
 use prova::dashboard::color_palette::Tint;
 use prova::dashboard::default_key_bindings::Command;
-use prova::dashboard::key_press::Press;
+use prova::dashboard::key_press::KeyPress;
 use prova::dashboard::screen_export::cells;
 use prova::dashboard::theme::THEMES;
 use prova::kernel::Span;
@@ -142,7 +142,7 @@ fn heartbeats_climb_while_it_plays_and_nothing_moves_while_it_stands() {
     assert_eq!(drawn(&mut app), before, "nothing moves while it stands");
     // One virtual second a second.
     app.command(Command::Slower);
-    app.press(Press::letter(' '));
+    app.press(KeyPress::letter(' '));
     let mut ways = Vec::new();
     for _ in 0..300 {
         app.tick(Span::millis(40));
@@ -158,7 +158,7 @@ fn the_picture_can_be_kept_still() {
     let mut app = at("node-failure", "50s", (120, 36));
     app.command(Command::Motion);
     [Command::Faster; 2].into_iter().for_each(|faster| app.command(faster));
-    app.press(Press::letter(' '));
+    app.press(KeyPress::letter(' '));
     app.tick(Span::millis(100));
     app.hush();
     assert_eq!(app.screen().motion.frame, 0);
@@ -168,7 +168,7 @@ fn the_picture_can_be_kept_still() {
 #[test]
 fn a_long_silence_is_felt() {
     let mut app = at("node-failure", "62200ms", (120, 36));
-    app.press(Press::letter(' '));
+    app.press(KeyPress::letter(' '));
     let mut times = std::collections::BTreeSet::new();
     for _ in 0..80 {
         app.tick(Span::millis(100));
@@ -421,7 +421,7 @@ fn the_bar_says_what_its_keys_do_now() {
     let mut app = at("node-failure", "52s", (80, 24));
     let stands = bar(&mut app);
     assert!(stands.contains("Space oynat") && stands.contains("Tab ders"), "{stands}");
-    app.press(Press::letter(' '));
+    app.press(KeyPress::letter(' '));
     assert!(bar(&mut app).contains("Space durdur"));
     keys(&mut app, "space tab");
     assert!(bar(&mut app).contains("↑↓ oku  Tab görünüm"));

@@ -10,7 +10,11 @@ fn served() -> App {
     let mut app = open("first-pod", English::look());
     keys(&mut app, "g 30s enter : serve enter");
     assert_eq!(app.effects(), [Effect::Serve]);
-    app.serving_began("https://127.0.0.1:1234", "config", vec!["export KUBECONFIG=x".to_owned()]);
+    app.on_server_started(
+        "https://127.0.0.1:1234",
+        "config",
+        vec!["export KUBECONFIG=x".to_owned()],
+    );
     assert!(screen_text(&mut app).contains("export KUBECONFIG=x"));
     keys(&mut app, "esc");
     app
@@ -39,7 +43,7 @@ fn the_screen_shows_the_server_and_the_writes_of_its_clients() {
     assert!(screen.contains("POST /api/v1/namespaces/default/configmaps"), "{screen}");
     keys(&mut app, ": serve space stop enter");
     assert_eq!(app.effects(), [Effect::StopServing]);
-    app.serving_ended();
+    app.on_server_stopped();
     assert!(!screen_text(&mut app).contains("127.0.0.1"));
 }
 
@@ -81,7 +85,7 @@ fn a_served_run_goes_on_past_its_end_and_saves_as_the_same_run() {
     let (_, timeline) = app.timeline().expect("a timeline");
     assert!(app.is_playing() && timeline.run().now() > SimTime::from_secs(60));
     client(&mut app, "create configmap b");
-    app.serving_ended();
+    app.on_server_stopped();
     keys(&mut app, "end");
     let session = app.session("benim.ron").expect("a session");
     assert_eq!(Some(digest_of(&session)), app.digest(), "{session}");

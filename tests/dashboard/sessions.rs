@@ -4,7 +4,7 @@
 use std::sync::Arc;
 
 use prova::course::LearnerProgress;
-use prova::dashboard::app::{App, DisplayOptions, Effect, Opened};
+use prova::dashboard::app::{App, DisplayOptions, Effect, LoadedScenario};
 use prova::kernel::Digest;
 use prova::lab::{Options, Run};
 use prova::scenario::source::{Sources as _, Texts};
@@ -31,7 +31,7 @@ fn named(names: &[&str], overrides: &Overrides) -> (Plan, Written) {
 fn opened(plan: Plan, Written { name, text }: Written) -> App {
     let mut app = App::new(DisplayOptions::default(), LearnerProgress::default());
     let (plan, text) = (Arc::new(plan), Some(text));
-    app.open(Opened { name, text, plan, lesson: None }).expect("a checked plan is built");
+    app.open(LoadedScenario { name, text, plan, lesson: None }).expect("a checked plan is built");
     app
 }
 

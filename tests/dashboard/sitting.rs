@@ -8,7 +8,7 @@ use prova::course::exercise_attempt::{MORE_SEEDS, attempt, grade_with_seed};
 use prova::course::exercise_schema::localized_exercise;
 use prova::course::grading::load_embedded;
 use prova::course::{ExerciseState, LearnerProgress, exercise, load_submission};
-use prova::dashboard::app::{App, DisplayOptions, Effect, News};
+use prova::dashboard::app::{App, DisplayOptions, Effect, GradingUpdate};
 use prova::dashboard::plain_text_renderer::sentences;
 use prova::kernel::SimTime;
 use prova::scenario::insert_source_entry::with_field;
@@ -42,7 +42,7 @@ pub(crate) fn save(app: &mut App, id: &str, text: &str, seeds: usize) {
     let lang = app.look().lang;
     let exercise =
         localized_exercise(id, lang).and_then(|loaded| loaded.value).expect("an exercise");
-    app.news(News::Judging);
+    app.news(GradingUpdate::Judging);
     let disk = exercise
         .handouts()
         .into_iter()
@@ -52,16 +52,20 @@ pub(crate) fn save(app: &mut App, id: &str, text: &str, seeds: usize) {
         load_submission(&exercise, &exercise.desk_file(), &WorkspaceSources { disk: &disk });
     let wrong = prova::course::ron_loader::errors(&loaded, lang);
     let Some(own) = loaded.value else {
-        app.news(News::Wrong(wrong));
+        app.news(GradingUpdate::Wrong(wrong));
         return;
     };
     let tried = attempt(&exercise, own.clone(), lang).expect("judged");
     let more = tried.wants_seeds();
-    app.news(News::Judged { text: text.to_owned(), attempt: Box::new(tried), saved: true });
+    app.news(GradingUpdate::Judged {
+        text: text.to_owned(),
+        attempt: Box::new(tried),
+        saved: true,
+    });
     settle(app);
     for seed in MORE_SEEDS.filter(|_| more).take(seeds) {
         let lines = grade_with_seed(&exercise, &own, seed, lang).expect("judged");
-        app.news(News::Seed { seed, lines });
+        app.news(GradingUpdate::Seed { seed, lines });
     }
 }
 
@@ -365,10 +369,10 @@ fn a_lucky_solution_is_compared_with_a_seed_that_passes() {
         .to_owned();
     let mut app = App::new(DisplayOptions::default(), LearnerProgress::default());
     app.sit(id).expect("an exercise");
-    app.news(News::Judged { text, attempt: Box::new(tried), saved: true });
+    app.news(GradingUpdate::Judged { text, attempt: Box::new(tried), saved: true });
     for seed in MORE_SEEDS {
         let lines = if seed == 13 { lines.clone() } else { Vec::new() };
-        app.news(News::Seed { seed, lines });
+        app.news(GradingUpdate::Seed { seed, lines });
     }
     assert_eq!(app.progress().state(id), ExerciseState::Tried);
     let text = said(&mut app);
@@ -428,7 +432,7 @@ fn before_the_first_attempt_a_repair_opens_at_the_top_of_its_task() {
     let attempt = Box::new(attempt(&exercise, own, Lang::Tr).expect("judged"));
     let mut app = App::new(DisplayOptions::default(), LearnerProgress::default());
     app.sit(id).expect("an exercise");
-    app.news(News::Judged { text: exercise.start_text(), attempt, saved: false });
+    app.news(GradingUpdate::Judged { text: exercise.start_text(), attempt, saved: false });
     settle(&mut app);
     let text = screen_text(&mut app);
     let is_scrolled = text.lines().any(|row| row.ends_with('↑'));

@@ -5,11 +5,11 @@ use std::collections::BTreeMap;
 use prova::api::Kind;
 use prova::course::LearnerProgress;
 use prova::course::scenario_translations::ScenarioTranslations;
-use prova::dashboard::app::{App, DisplayOptions, Opened};
-use prova::dashboard::key_press::line_of_keys;
+use prova::dashboard::app::{App, DisplayOptions, LoadedScenario};
+use prova::dashboard::key_press::parse_key_sequence;
 use prova::dashboard::page_model::{Block, Page, Target};
 use prova::dashboard::screen_export::{cells, text};
-use prova::dashboard::selectable_lines::Stop;
+use prova::dashboard::selectable_lines::LineSelection;
 use prova::kernel::{Digest, Span};
 use prova::lab::{Options, Run};
 use prova::scenario::source::{ReadError, Sources};
@@ -48,13 +48,14 @@ fn opened(
     look: DisplayOptions,
 ) -> App {
     let mut app = App::new(look, LearnerProgress::default());
-    app.open(Opened { name: file, text, plan, lesson: None }).expect("a checked plan is built");
+    app.open(LoadedScenario { name: file, text, plan, lesson: None })
+        .expect("a checked plan is built");
     app
 }
 
 /// Keys, one after the other; journeys end before the next key.
 pub(crate) fn keys(app: &mut App, line: &str) {
-    for press in line_of_keys(line) {
+    for press in parse_key_sequence(line) {
         app.press(press);
         settle(app);
     }
@@ -74,13 +75,13 @@ pub(crate) fn screen_text(app: &mut App) -> String {
 }
 
 /// The pod that was created last, as a stop; the page need not show it.
-pub(crate) fn newest_pod(app: &mut App) -> Stop {
-    use prova::dashboard::key_press::{Key, Press};
+pub(crate) fn newest_pod(app: &mut App) -> LineSelection {
+    use prova::dashboard::key_press::{Key, KeyPress};
     // The list of pods is opened, as a reader would.
     let kinds = app.screen();
     let row = Target::Named("kind/Pod".to_owned());
-    app.point(kinds.panels[0].focus, &Stop::On(row));
-    app.press(Press::of(Key::Enter));
+    app.point(kinds.panels[0].focus, &LineSelection::On(row));
+    app.press(KeyPress::of(Key::Enter));
     let seen = app.screen();
     let page = &seen.panels[0].page;
     let is_database = |target: &&Target| {
@@ -89,7 +90,7 @@ pub(crate) fn newest_pod(app: &mut App) -> Stop {
     };
     let mut pods = page.targets().into_iter().filter(is_database);
     let newest = pods.next_back().expect("a pod of the database");
-    Stop::On(newest.clone())
+    LineSelection::On(newest.clone())
 }
 
 /// The digest of a scenario's text, played from its own place.

@@ -3,9 +3,9 @@
 use crate::common;
 
 use prova::api::{Kind, ObjectKey};
-use prova::dashboard::page_model::{Block, Cell, Machine, Page, Role, Target, Text, Tier};
-use prova::dashboard::view_context::{Filter, Scene};
-use prova::dashboard::views::{VIEWS, compare_page, why};
+use prova::dashboard::page_model::{Block, Cell, MachineBox, Page, Role, SizeTier, Target, Text};
+use prova::dashboard::view_context::{TextFilter, ViewContext};
+use prova::dashboard::views::{VIEWS, causes_page, compare_page};
 use prova::kernel::SimTime;
 use prova::lab::{Options, Run, compare};
 use prova::texts::Lang;
@@ -21,19 +21,19 @@ fn run_at(name: &str, secs: u64) -> Run {
 #[derive(Default)]
 struct Choice {
     inside: Option<Target>,
-    filter: Filter,
+    filter: TextFilter,
     lang: Lang,
 }
 
-fn with_scene<R>(run: &Run, choice: &Choice, look: impl FnOnce(&Scene<'_>) -> R) -> R {
+fn with_scene<R>(run: &Run, choice: &Choice, look: impl FnOnce(&ViewContext<'_>) -> R) -> R {
     let seen = run.seen().expect("the run is observed");
-    look(&Scene {
+    look(&ViewContext {
         run,
         seen,
         known: seen,
         lang: choice.lang,
         ascii: false,
-        tier: Tier::Normal,
+        tier: SizeTier::Normal,
         chosen: None,
         inside: choice.inside.as_ref(),
         raw: false,
@@ -47,7 +47,7 @@ fn page(run: &Run, id: &str, choice: &Choice) -> Page {
     // Pictures have tests of their own; here the same is read as a list.
     let list = view.list.map(|list| Target::Named(list.to_owned()));
     with_scene(run, choice, |scene| {
-        view.page(&Scene { inside: scene.inside.or(list.as_ref()), ..*scene })
+        view.page(&ViewContext { inside: scene.inside.or(list.as_ref()), ..*scene })
     })
 }
 
@@ -92,7 +92,7 @@ fn letters(page: &Page) -> String {
     lines.join("\n")
 }
 
-fn machine_lines(machine: &Machine) -> Vec<String> {
+fn machine_lines(machine: &MachineBox) -> Vec<String> {
     let mut lines = vec![format!("[{}]", machine.title.letters())];
     lines.extend(machine.notes.iter().map(|note| format!("  {}", note.letters())));
     lines.extend(machine.bars.iter().map(|bar| format!("  {} {}", bar.name, bar.words)));
@@ -103,7 +103,7 @@ fn machine_lines(machine: &Machine) -> Vec<String> {
     lines
 }
 
-fn machine<'p>(page: &'p Page, name: &str) -> &'p Machine {
+fn machine<'p>(page: &'p Page, name: &str) -> &'p MachineBox {
     let maps = page.blocks.iter().filter_map(|block| match block {
         Block::Map(map) => Some(map),
         Block::Picture(_)
@@ -118,7 +118,7 @@ fn machine<'p>(page: &'p Page, name: &str) -> &'p Machine {
         | Block::Passages(_) => None,
     });
     let mut machines = maps.flat_map(|map| &map.groups).flat_map(|group| &group.machines);
-    let wanted = |machine: &&Machine| {
+    let wanted = |machine: &&MachineBox| {
         let title = machine.title.letters();
         title == name || title.starts_with(&format!("{name} "))
     };
@@ -208,7 +208,7 @@ fn the_log_ends_with_the_newest_and_obeys_the_filter() {
     assert!(table.rows.len() >= 100, "{}", table.rows.len());
     assert_eq!(table.rows.iter().filter(|row| row.now).count(), 1);
     assert!(table.rows.last().is_some_and(|row| row.now));
-    let filter = Filter { text: "n2 unreachable".to_owned() };
+    let filter = TextFilter { text: "n2 unreachable".to_owned() };
     let few = page(&run, "events", &Choice { filter, ..Choice::default() });
     says(&few, &["n2", "unreachable"]);
     let Some(Block::Table(few)) = few.blocks.first() else { panic!("a table") };
@@ -216,7 +216,7 @@ fn the_log_ends_with_the_newest_and_obeys_the_filter() {
     let Some(fact) = few.rows[0].target.clone() else { panic!("a fact") };
     let one = page(&run, "events", &inside(fact));
     says(&one, &["Neden oldu?", "Neye yol açtı?", "node/n2"]);
-    let filter = Filter { text: "nothingofthatkind".to_owned() };
+    let filter = TextFilter { text: "nothingofthatkind".to_owned() };
     let none = page(&run, "events", &Choice { filter, ..english() });
     says(&none, &["No entry matches the filter: nothingofthatkind"]);
 }
@@ -262,10 +262,10 @@ fn a_replacement_exists_because_of_the_fault() {
     let key = replacement.expect("pods").key();
     for (choice, wanted) in [(Choice::default(), "n2"), (english(), "fault: ")] {
         let target = Target::Object(Kind::Pod, key.clone());
-        let page = with_scene(&run, &choice, |scene| why(scene, &target));
+        let page = with_scene(&run, &choice, |scene| causes_page(scene, &target));
         says(&page, &[wanted]);
         let target = Target::Moment(SimTime::ZERO);
-        let page = with_scene(&run, &choice, |scene| why(scene, &target));
+        let page = with_scene(&run, &choice, |scene| causes_page(scene, &target));
         assert!(matches!(page.blocks.as_slice(), [Block::Prose(_)]));
     }
 }
@@ -284,7 +284,7 @@ fn a_lost_request_and_a_decision_are_told_from_their_own_story() {
         Target::Fact(facts.last().map(|(id, _)| id).expect("such a fact"))
     };
     let why = |target: &Target| {
-        letters(&with_scene(&run, &Choice::default(), |scene| why(scene, target)))
+        letters(&with_scene(&run, &Choice::default(), |scene| causes_page(scene, target)))
     };
     let lost = why(&last("request.lost", "frontend"));
     assert!(lost.contains("arıza: n2"), "{lost}");

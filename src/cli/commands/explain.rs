@@ -7,7 +7,7 @@ use serde_json::{Value, json};
 use crate::api::Kind;
 use crate::api::ObjectKey;
 use crate::api::Resource as _;
-use crate::dashboard::autoscaling::{Cause, behind_scaling};
+use crate::dashboard::autoscaling::{CausalLink, extend_with_scaling_causes};
 use crate::kernel::SimTime;
 use crate::lab::Run;
 use crate::observe::{Observation, Reason, explain_held, tell};
@@ -210,7 +210,7 @@ fn explain_object(
         reasons.insert(0, Reason { fact, depth: 0 });
     }
     if as_json {
-        let causes = behind_scaling(run, &reasons, Lang::En);
+        let causes = extend_with_scaling_causes(run, &reasons, Lang::En);
         screen.line(&to_json((kind, &key), run.now(), observation, &causes).to_string());
         return CliExit::Success;
     }
@@ -222,7 +222,7 @@ fn explain_object(
     print_explanation(
         run.now(),
         (kind, &key),
-        (observation, &behind_scaling(run, &reasons, lang)),
+        (observation, &extend_with_scaling_causes(run, &reasons, lang)),
         screen,
     );
     CliExit::Success
@@ -275,7 +275,7 @@ fn similar_objects(target: &ObjectRef, observation: &Observation) -> Vec<String>
 fn print_explanation(
     at: SimTime,
     (kind, key): (Kind, &ObjectKey),
-    (observation, causes): (&Observation, &[Cause]),
+    (observation, causes): (&Observation, &[CausalLink]),
     screen: &mut CliScreen,
 ) {
     let lang = screen.lang;
@@ -318,18 +318,24 @@ fn print_explanation(
 }
 
 fn describe_cause(
-    cause: &Cause,
+    cause: &CausalLink,
     observation: &Observation,
     lang: Lang,
 ) -> Option<(SimTime, String)> {
-    cause.told.clone().or_else(|| run_summary::sentence(cause.reason.fact, observation, lang))
+    cause
+        .description
+        .clone()
+        .or_else(|| run_summary::sentence(cause.reason.fact, observation, lang))
 }
 
 /// Drops generic changes and leader elections from the causal chain.
-fn informative_causes<'a>(causes: &'a [Cause], observation: &Observation) -> Vec<&'a Cause> {
+fn informative_causes<'a>(
+    causes: &'a [CausalLink],
+    observation: &Observation,
+) -> Vec<&'a CausalLink> {
     let mut shown = Vec::new();
-    let is_informative = |cause: &&Cause| {
-        if cause.told.is_some() {
+    let is_informative = |cause: &&CausalLink| {
+        if cause.description.is_some() {
             return true;
         }
         let Some(fact) = observation.facts.get(cause.reason.fact) else { return false };
@@ -344,7 +350,7 @@ fn informative_causes<'a>(causes: &'a [Cause], observation: &Observation) -> Vec
         }
         !matches!(event.what, "object.changed" | "lease.leader")
     };
-    let informative: Vec<&Cause> = causes.iter().filter(is_informative).collect();
+    let informative: Vec<&CausalLink> = causes.iter().filter(is_informative).collect();
     if informative.is_empty() { causes.iter().collect() } else { informative }
 }
 
@@ -352,7 +358,7 @@ fn to_json(
     (kind, key): (Kind, &ObjectKey),
     at: SimTime,
     observation: &Observation,
-    causes: &[Cause],
+    causes: &[CausalLink],
 ) -> Value {
     let chain: Vec<Value> = causes
         .iter()

@@ -4,10 +4,10 @@
 use clap::ArgMatches;
 
 use crate::dashboard::app::App;
-use crate::dashboard::key_press::line_of_keys;
-use crate::dashboard::plain_text_renderer::numbered;
+use crate::dashboard::key_press::parse_key_sequence;
+use crate::dashboard::plain_text_renderer::numbered_sentences;
 use crate::dashboard::screen_export::{ansi, cells, svg, text};
-use crate::dashboard::views::{VIEWS, view_named};
+use crate::dashboard::views::{VIEWS, find_view};
 use crate::kernel::Span;
 use crate::scenario::limits::{FRAME_COLUMNS, FRAME_ROWS};
 use crate::texts::cli::{Help, Talk};
@@ -80,7 +80,7 @@ fn parse(matches: &ArgMatches, lang: Lang) -> Result<FrameArgs, String> {
     };
     let mut keys = shared_options::text(matches, "keys").unwrap_or_default();
     if let Some(view) = shared_options::text(matches, "view") {
-        let index = view_named(&view).ok_or_else(|| {
+        let index = find_view(&view).ok_or_else(|| {
             let names: Vec<&str> = VIEWS.iter().map(|view| view.id).collect();
             let args = [("option", "--view"), ("word", view.as_str())];
             let hint = Talk::DidYouMean.fill(lang, &[("names", names.join(", "))]);
@@ -128,7 +128,7 @@ fn print_frame(args: &FrameArgs, screen: &mut CliScreen) -> CliExit {
     let progress = ProgressIndicator::start(Talk::Playing, screen);
     settle(&mut app);
     app.hush();
-    for press in line_of_keys(&args.keys) {
+    for press in parse_key_sequence(&args.keys) {
         app.press(press);
         settle(&mut app);
     }
@@ -147,7 +147,9 @@ fn print_frame(args: &FrameArgs, screen: &mut CliScreen) -> CliExit {
             screen.write_raw(&ansi(&buffer));
         }
         FrameFormat::Svg => screen.write(&svg(&content, theme)),
-        FrameFormat::Plain => numbered(&content).iter().for_each(|sentence| screen.line(sentence)),
+        FrameFormat::Plain => {
+            numbered_sentences(&content).iter().for_each(|sentence| screen.line(sentence))
+        }
     }
     CliExit::Success
 }

@@ -15,7 +15,7 @@ use crate::texts::course::Course;
 use crate::texts::{Key as _, Lang};
 
 use super::SubcommandSpec;
-use crate::cli::chapter_argument::{chapter_ids, meant, report_unknown_id};
+use crate::cli::chapter_argument::{chapter_ids, find_chapter, report_unknown_id};
 use crate::cli::clap_command_tree::{positional, subcommand};
 use crate::cli::exercises::lesson_progress_file;
 use crate::cli::exit_codes::CliExit;
@@ -39,7 +39,7 @@ fn run(matches: &ArgMatches, screen: &mut CliScreen) -> CliExit {
         return CliExit::Success;
     };
     let ids = chapters_with_quiz();
-    let Some(id) = meant(input, &ids) else {
+    let Some(id) = find_chapter(input, &ids) else {
         return report_unknown_id(Course::NoQuiz, input, &ids, screen);
     };
     let Some(loaded) = localized_quiz(id, screen.lang) else {

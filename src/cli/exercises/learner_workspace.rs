@@ -25,7 +25,7 @@ use crate::cli::run_setup::show_errors;
 
 /// The user's custom key bindings for the dashboard.
 const KEYS_FILE: &str = ".prova/tuslar.ron";
-pub(in crate::cli) const PROGRESS_FILE: &str = hosting::PROGRESS;
+pub(in crate::cli) const PROGRESS_FILE: &str = hosting::PROGRESS_FILE;
 /// The suffix for the backup of a corrupt progress file.
 const CORRUPT_SUFFIX: &str = ".bozuk";
 
@@ -60,21 +60,22 @@ impl FileStore for WorkspaceDir {
         write_file(name, text).map_err(write_error(name))
     }
 
-    fn put_away(&mut self, name: &str) -> Result<Option<String>, FileAccessError> {
+    fn move_to_backup(&mut self, name: &str) -> Result<Option<String>, FileAccessError> {
         back_up(name)
     }
 }
 
 /// Creates the starter and task files that do not exist yet.
 pub(in crate::cli) fn create_files(exercise: &Exercise) -> Result<(), FileAccessError> {
-    hosting::lay_out(exercise, &mut WorkspaceDir::for_exercise(exercise))
+    hosting::create_exercise_files(exercise, &mut WorkspaceDir::for_exercise(exercise))
 }
 
 /// Restores the starter files. Returns the name of the backup of the learner's version.
 pub(in crate::cli) fn reset(exercise: &Exercise) -> Result<Option<String>, FileAccessError> {
     // Another process may have compared the journal but not yet written it.
     let lock = exercise.incident.as_ref().and_then(|_| atomic_write::lock().ok());
-    let backup = hosting::put_away_work(exercise, &mut WorkspaceDir::for_exercise(exercise))?;
+    let backup =
+        hosting::back_up_learner_files(exercise, &mut WorkspaceDir::for_exercise(exercise))?;
     drop(lock);
     create_files(exercise)?;
     Ok(backup)

@@ -3,7 +3,7 @@
 use std::path::Path;
 
 use crate::course::lesson_progress::LessonProgress;
-use crate::dashboard::hosting::LESSONS;
+use crate::dashboard::hosting::LESSONS_FILE;
 
 use crate::cli::exercises::user_data;
 use crate::cli::output::file_error::{FileAccessError, write_error};
@@ -21,7 +21,7 @@ fn read_user_copy() -> LessonProgress {
 
 /// The progress of this folder, or the user's if the folder has none that can be read.
 pub(in crate::cli) fn read() -> LessonProgress {
-    read_from(Path::new(LESSONS)).unwrap_or_else(read_user_copy)
+    read_from(Path::new(LESSONS_FILE)).unwrap_or_else(read_user_copy)
 }
 
 /// Merges `progress` into both files.
@@ -29,7 +29,7 @@ pub(in crate::cli) fn read() -> LessonProgress {
 /// Errors: the folder's file cannot be written.
 pub(in crate::cli) fn save(progress: &LessonProgress) -> Result<(), FileAccessError> {
     let mut merged = progress.clone();
-    let written = user_data::update(Path::new(LESSONS), LessonProgress::parse, |stored| {
+    let written = user_data::update(Path::new(LESSONS_FILE), LessonProgress::parse, |stored| {
         merged = stored.unwrap_or_else(read_user_copy);
         merged.take(progress);
         merged.to_text()
@@ -41,5 +41,5 @@ pub(in crate::cli) fn save(progress: &LessonProgress) -> Result<(), FileAccessEr
             stored.to_text()
         });
     }
-    written.map_err(write_error(LESSONS))
+    written.map_err(write_error(LESSONS_FILE))
 }

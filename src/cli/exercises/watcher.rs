@@ -21,7 +21,7 @@ use rayon::prelude::*;
 use crate::course::Exercise;
 use crate::course::exercise_attempt::MORE_SEEDS;
 use crate::course::exercise_schema::localized_exercise;
-use crate::dashboard::app::{App, News};
+use crate::dashboard::app::{App, GradingUpdate};
 use crate::dashboard::hosting;
 use crate::dashboard::page_model::Role;
 
@@ -36,8 +36,8 @@ use crate::cli::input_sources::InputSources;
 #[derive(Debug)]
 pub(in crate::cli) struct ExerciseWatcher {
     open: Option<WatchedExercise>,
-    sender: Sender<(u64, News)>,
-    receiver: Receiver<(u64, News)>,
+    sender: Sender<(u64, GradingUpdate)>,
+    receiver: Receiver<(u64, GradingUpdate)>,
     /// The number of the latest job. Results of older jobs are discarded.
     latest_job: Arc<AtomicU64>,
     workers: Vec<JoinHandle<()>>,
@@ -97,7 +97,7 @@ impl ExerciseWatcher {
             return;
         };
         if let Err(error) = learner_workspace::create_files(&exercise) {
-            app.news(News::Wrong(error.text(lang)));
+            app.news(GradingUpdate::Wrong(error.text(lang)));
             return;
         }
         let file = exercise.desk_file();
@@ -160,7 +160,7 @@ impl ExerciseWatcher {
                 let message = app.words().fill(Task::Gone, &[("file", open.file.as_str())]);
                 // Cancel running jobs, since their file was deleted.
                 self.latest_job.fetch_add(1, Ordering::SeqCst);
-                app.news(News::Wrong(message));
+                app.news(GradingUpdate::Wrong(message));
                 dirty = true;
             }
             let lang_changed = app.look().lang != open.lang;
@@ -177,7 +177,7 @@ impl ExerciseWatcher {
         let latest_job = self.latest_job.load(Ordering::SeqCst);
         while let Ok((number, event)) = self.receiver.try_recv() {
             let Some(open) = self.open.as_mut().filter(|_| number == latest_job) else { continue };
-            if matches!(event, News::Judged { .. } | News::Wrong(_)) {
+            if matches!(event, GradingUpdate::Judged { .. } | GradingUpdate::Wrong(_)) {
                 open.pending_save = false;
             }
             app.news(event);
@@ -206,17 +206,17 @@ impl ExerciseWatcher {
             saved: open.pending_save,
         };
         app.set_revision(crate::cli::exercises::started_revision::read_revision(&open.exercise));
-        app.news(News::Judging);
+        app.news(GradingUpdate::Judging);
         let (sender, latest_job) = (self.sender.clone(), self.latest_job.clone());
         self.workers.push(std::thread::spawn(move || job.run(&sender, &latest_job)));
     }
 }
 
 impl GradingJob {
-    fn run(&self, sender: &Sender<(u64, News)>, latest_job: &AtomicU64) {
+    fn run(&self, sender: &Sender<(u64, GradingUpdate)>, latest_job: &AtomicU64) {
         let (exercise, lang) = (&self.exercise, self.lang);
         // Ignore send errors: the receiver may have been dropped.
-        let send = |event: News| drop(sender.send((self.number, event)));
+        let send = |event: GradingUpdate| drop(sender.send((self.number, event)));
         let (event, passing) = hosting::grade(exercise, &InputSources::new(lang), lang, self.saved);
         send(event);
         let Some(submission) = passing else { return };

@@ -14,11 +14,11 @@ use crossterm::event::{Event, KeyEventKind, MouseButton, MouseEvent, MouseEventK
 use ratatui::Terminal;
 use ratatui_crossterm::CrosstermBackend;
 
-use crate::dashboard::app::{App, DisplayOptions as Looks, Opened};
+use crate::dashboard::app::{App, DisplayOptions as Looks, LoadedScenario};
 use crate::dashboard::cells::{Hit, draw};
 use crate::dashboard::default_key_bindings::Command;
 use crate::dashboard::hosting::click;
-use crate::dashboard::key_press::{Key, Press};
+use crate::dashboard::key_press::{Key, KeyPress};
 use crate::dashboard::page_model::Role;
 use crate::dashboard::theme::{THEMES, Theme};
 use crate::kernel::Span;
@@ -210,13 +210,13 @@ pub(in crate::cli) fn create_app(
 
 /// Pairs the plan with the scenario text that sessions are saved into, which includes the command-line
 /// overrides.
-fn to_opened_scenario(prepared: &PreparedPlan, lesson: Option<String>) -> Opened {
+fn to_opened_scenario(prepared: &PreparedPlan, lesson: Option<String>) -> LoadedScenario {
     let names: Vec<&str> = prepared.names.iter().map(String::as_str).collect();
     let source = written(&names, &prepared.overrides, &prepared.plan, &prepared.sources);
     let first = || prepared.names.first().cloned().unwrap_or_default();
     let (name, text) =
         source.map_or_else(|| (first(), None), |source| (source.name, Some(source.text)));
-    Opened { name, text, plan: prepared.plan.clone(), lesson }
+    LoadedScenario { name, text, plan: prepared.plan.clone(), lesson }
 }
 
 /// Runs the dashboard on a terminal until it quits.
@@ -370,5 +370,5 @@ impl EventLoopState {
 
 fn is_suspend(event: &Event) -> bool {
     let Event::Key(key) = event else { return false };
-    convert_key(*key) == Some(Press { key: Key::Letter('z'), shift: false, ctrl: true })
+    convert_key(*key) == Some(KeyPress { key: Key::Letter('z'), shift: false, ctrl: true })
 }

@@ -10,9 +10,9 @@ use std::time::Instant;
 
 use crate::dashboard::app::App;
 use crate::dashboard::default_key_bindings::Command;
-use crate::dashboard::key_press::{Key, Press, line_of_keys};
+use crate::dashboard::key_press::{Key, KeyPress, parse_key_sequence};
 use crate::dashboard::page_model::Role;
-use crate::dashboard::plain_text_renderer::{choice, keys, numbered};
+use crate::dashboard::plain_text_renderer::{keys, numbered_sentences, sentence_target};
 use crate::kernel::Span;
 use crate::texts::Key as _;
 use crate::texts::cli::Talk;
@@ -113,15 +113,15 @@ fn handle_line(app: &mut App, line: &str, screen: &mut CliScreen) {
         if let ("sec" | "select", Ok(number)) = (fold(word).as_str(), number) {
             select_item(app, number, screen);
         } else if line.is_empty() || fold(line) == "esc" {
-            app.press(Press::of(Key::Esc));
-        } else if line_of_keys(line).iter().all(|press| press.typed().is_none()) {
-            line_of_keys(line).into_iter().for_each(|press| app.press(press));
+            app.press(KeyPress::of(Key::Esc));
+        } else if parse_key_sequence(line).iter().all(|press| press.typed().is_none()) {
+            parse_key_sequence(line).into_iter().for_each(|press| app.press(press));
         } else {
             // Replace rejected input instead of editing it.
             let typed = overlay.input.as_ref().map_or(0, |(_, typed)| typed.chars().count());
-            (0..typed).for_each(|_| app.press(Press::of(Key::Backspace)));
+            (0..typed).for_each(|_| app.press(KeyPress::of(Key::Backspace)));
             app.paste(line);
-            app.press(Press::of(Key::Enter));
+            app.press(KeyPress::of(Key::Enter));
         }
         return;
     }
@@ -135,19 +135,19 @@ fn handle_line(app: &mut App, line: &str, screen: &mut CliScreen) {
             None => app.command(Command::Palette),
         }
         app.paste(command.trim());
-        app.press(Press::of(Key::Enter));
+        app.press(KeyPress::of(Key::Enter));
         return;
     }
     if let Some(console) = console {
         if fold(line) == "enter" {
-            return app.press(Press::of(Key::Enter));
+            return app.press(KeyPress::of(Key::Enter));
         } else if line.is_empty() || fold(line) == "esc" {
-            return app.press(Press::of(Key::Esc));
+            return app.press(KeyPress::of(Key::Esc));
         }
         // While a command is running, a line is read as keys.
         if console.status.is_none() {
             app.paste(line);
-            return app.press(Press::of(Key::Enter));
+            return app.press(KeyPress::of(Key::Enter));
         }
     }
     let (word, rest) = line.split_once(char::is_whitespace).unwrap_or((line, ""));
@@ -155,7 +155,7 @@ fn handle_line(app: &mut App, line: &str, screen: &mut CliScreen) {
         select_item(app, number, screen);
         return;
     }
-    for press in line_of_keys(line) {
+    for press in parse_key_sequence(line) {
         app.press(press);
         // Unless the cluster is being served, play for one second and then pause.
         if app.keys().command_of(press) == Some(Command::Play) && !app.is_served() {
@@ -172,7 +172,7 @@ fn handle_line(app: &mut App, line: &str, screen: &mut CliScreen) {
 
 /// Selects the item that the numbered sentence describes.
 fn select_item(app: &mut App, number: usize, screen: &mut CliScreen) {
-    match choice(&app.screen(), number) {
+    match sentence_target(&app.screen(), number) {
         Some((focus, stop)) => app.stand(focus, &stop),
         None => {
             let args = [("number", number.to_string())];
@@ -183,7 +183,7 @@ fn select_item(app: &mut App, number: usize, screen: &mut CliScreen) {
 
 fn print_screen(app: &mut App, screen: &mut CliScreen) {
     let content = app.screen();
-    for sentence in numbered(&content) {
+    for sentence in numbered_sentences(&content) {
         let is_code = content.lesson.is_some() && sentence.contains('│');
         if is_code || content.console.is_some() && content.overlay.is_none() {
             // The columns and the indentation of manifests and of kubectl's output carry meaning.

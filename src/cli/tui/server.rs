@@ -37,7 +37,7 @@ impl DashboardServer {
     /// Closes the port and every connection.
     pub(in crate::cli) fn stop(&mut self, app: &mut App) {
         *self = DashboardServer::default();
-        app.serving_ended();
+        app.on_server_stopped();
     }
 
     /// Blocks until a request arrives or the clock must advance.
@@ -96,6 +96,6 @@ fn listen(app: &mut App) -> Result<Option<TimelineServer>, String> {
             },
         )?;
     kubeconfig_location::write(&path, &config, lang)?;
-    app.serving_began(&config.server, &file, kubeconfig_location::export_commands(&path));
+    app.on_server_started(&config.server, &file, kubeconfig_location::export_commands(&path));
     Ok(Some(server))
 }

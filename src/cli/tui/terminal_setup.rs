@@ -15,7 +15,7 @@ use crossterm::terminal::{
 };
 use crossterm::{cursor, execute};
 
-use crate::dashboard::key_press::{Key, Press};
+use crate::dashboard::key_press::{Key, KeyPress};
 
 /// Whether the terminal is set up for the dashboard, so that a panic must restore it.
 static IS_ACTIVE: AtomicBool = AtomicBool::new(false);
@@ -103,7 +103,7 @@ pub(in crate::cli) fn restore_terminal() {
 }
 
 /// Converts a crossterm key event. Returns `None` for unsupported keys.
-pub(in crate::cli) fn convert_key(event: KeyEvent) -> Option<Press> {
+pub(in crate::cli) fn convert_key(event: KeyEvent) -> Option<KeyPress> {
     let key = match event.code {
         KeyCode::Char(ch) => Key::Letter(ch),
         KeyCode::Enter => Key::Enter,
@@ -137,7 +137,7 @@ pub(in crate::cli) fn convert_key(event: KeyEvent) -> Option<Press> {
     let ctrl = event.modifiers.contains(KeyModifiers::CONTROL) && !alt;
     let shift = event.modifiers.contains(KeyModifiers::SHIFT);
     let shift = shift && !matches!(key, Key::Letter(_) | Key::Tab);
-    Some(Press { key, shift, ctrl })
+    Some(KeyPress { key, shift, ctrl })
 }
 
 #[cfg(test)]
@@ -147,11 +147,11 @@ mod tests {
     #[test]
     fn terminal_keys_convert_to_dashboard_keys() {
         let event = |code, modifiers| convert_key(KeyEvent::new(code, modifiers));
-        assert_eq!(event(KeyCode::Char('B'), KeyModifiers::SHIFT), Some(Press::letter('B')));
-        assert_eq!(event(KeyCode::Right, KeyModifiers::SHIFT), Some(Press::shift(Key::Right)));
-        assert_eq!(event(KeyCode::Char('p'), KeyModifiers::CONTROL), Some(Press::ctrl('p')));
+        assert_eq!(event(KeyCode::Char('B'), KeyModifiers::SHIFT), Some(KeyPress::letter('B')));
+        assert_eq!(event(KeyCode::Right, KeyModifiers::SHIFT), Some(KeyPress::shift(Key::Right)));
+        assert_eq!(event(KeyCode::Char('p'), KeyModifiers::CONTROL), Some(KeyPress::ctrl('p')));
         let alt_gr = KeyModifiers::CONTROL | KeyModifiers::ALT;
-        assert_eq!(event(KeyCode::Char('<'), alt_gr), Some(Press::letter('<')));
+        assert_eq!(event(KeyCode::Char('<'), alt_gr), Some(KeyPress::letter('<')));
         assert_eq!(event(KeyCode::F(1), KeyModifiers::NONE), None);
     }
 }

@@ -13,60 +13,63 @@ use crate::texts::dashboard::kubectl::Kubectl;
 use crate::texts::{Key as _, Lang};
 
 use super::App;
-use super::menu_kubectl_equivalents::kubectl_line;
-use super::open_scenario_state::Stage;
-use super::prompt_actions::Doing;
-use super::prompt_overlay::{Ask, Item};
+use super::menu_kubectl_equivalents::kubectl_equivalent;
+use super::open_scenario_state::OpenScenario;
+use super::prompt_actions::MenuAction;
+use super::prompt_overlay::{MenuItem, PromptKind};
 
 impl App {
-    /// The list of what can be done to what is chosen.
-    pub(super) fn ask_menu(&mut self) {
+    /// Opens the menu of actions for the selected item.
+    pub(super) fn open_action_menu(&mut self) {
         let lang = self.ui.look.lang;
-        // From the text beside it one acts on what the view stands on.
-        let chosen = self.chosen_in_view();
-        let Some(stage) = &mut self.ui.stage else { return };
-        let chosen = chosen.or_else(|| stage.pane_of(Focus::Main).inside.last().cloned());
-        let name = chosen.as_ref().map(|target| name_of(stage, target)).unwrap_or_default();
-        let offers = chosen.as_ref().map(|target| offers(stage, target)).unwrap_or_default();
-        let nothing = offers.is_empty();
+        // Actions apply to the main view's selection even when a side panel has focus.
+        let selected = self.main_selection();
+        let Some(session) = &mut self.ui.session else { return };
+        let selected =
+            selected.or_else(|| session.pane_of(Focus::Main).open_targets.last().cloned());
+        let name = selected.as_ref().map(|target| target_name(session, target)).unwrap_or_default();
+        let offers =
+            selected.as_ref().map(|target| menu_entries(session, target)).unwrap_or_default();
+        let is_empty = offers.is_empty();
         let item = |offer: Offer| {
-            let words = offer.words;
-            let doing = if offer.open {
-                Doing::Further(Ask::Action, words.clone())
+            let step = offer.words;
+            let action = if offer.open {
+                MenuAction::OpenPrompt(PromptKind::Action, step.clone())
             } else {
-                Doing::Act(words.clone())
+                MenuAction::RunAction(step.clone())
             };
             let text = Text::plain(offer.text.template(lang));
-            let line = line_of(stage, &words).map(|line| Text::new(Role::Accent, line));
-            Item::new(text, line.unwrap_or_else(|| Text::new(Role::Faint, words)), doing)
+            let line =
+                action_command_line(session, &step).map(|line| Text::new(Role::Accent, line));
+            MenuItem::new(text, line.unwrap_or_else(|| Text::new(Role::Faint, step)), action)
         };
-        let mut items: Vec<Item> = offers.into_iter().map(item).collect();
-        let free = Doing::Further(Ask::Action, String::new());
-        let how = Text::new(Role::Faint, Say::AnyActionHow.text(lang));
-        items.push(Item::new(Text::plain(Say::AnyAction.text(lang)), how, free));
-        let title = if nothing {
+        let mut items: Vec<MenuItem> = offers.into_iter().map(item).collect();
+        let custom = MenuAction::OpenPrompt(PromptKind::Action, String::new());
+        let hint = Text::new(Role::Faint, Say::AnyActionHow.text(lang));
+        items.push(MenuItem::new(Text::plain(Say::AnyAction.text(lang)), hint, custom));
+        let title = if is_empty {
             Say::MenuTitle.text(lang).to_owned()
         } else {
             Say::MenuOf.fill(lang, &[("name", name)])
         };
-        self.ui.ask_titled(Ask::Menu, &title, None, items);
-        self.ui.explain(if nothing { Say::MenuNothing } else { Say::MenuHow });
-        if let Some(overlay) = self.ui.overlay.as_mut().filter(|_| !nothing) {
+        self.ui.open_prompt_with_title(PromptKind::Menu, &title, None, items);
+        self.ui.set_prompt_help(if is_empty { Say::MenuNothing } else { Say::MenuHow });
+        if let Some(overlay) = self.ui.overlay.as_mut().filter(|_| !is_empty) {
             overlay.text.push(Text::new(Role::Faint, Kubectl::MenuLines.text(lang)));
         }
     }
 }
 
-/// The kubectl line that does the same as the step `words`.
-fn line_of(stage: &Stage, words: &str) -> Option<String> {
-    let action = action_now(words, &stage.as_it_is(), Lang::En).ok()?;
-    kubectl_line(&action, stage.seen())
+/// The kubectl command that is equivalent to a scenario step.
+fn action_command_line(session: &OpenScenario, step: &str) -> Option<String> {
+    let action = action_now(step, &session.current_cluster_state(), Lang::En).ok()?;
+    kubectl_equivalent(&action, session.observation())
 }
 
-fn name_of(stage: &Stage, target: &Target) -> String {
+fn target_name(session: &OpenScenario, target: &Target) -> String {
     match target {
         Target::Object(kind, key) => fact_sentence::object(*kind, key),
-        Target::Process(slot) => stage.seen().directory.name(*slot).to_string(),
+        Target::Process(slot) => session.observation().directory.name(*slot).to_string(),
         Target::Fact(_)
         | Target::Message(_)
         | Target::Call(_)
@@ -75,37 +78,38 @@ fn name_of(stage: &Stage, target: &Target) -> String {
     }
 }
 
-fn offers(stage: &Stage, target: &Target) -> Vec<Offer> {
-    let chosen = match target {
-        Target::Object(Kind::Node, key) => node(stage, key),
-        Target::Object(kind, key) => Some(object(stage, *kind, key)),
-        Target::Process(slot) => process(stage, *slot),
+fn menu_entries(session: &OpenScenario, target: &Target) -> Vec<Offer> {
+    let selected = match target {
+        Target::Object(Kind::Node, key) => node_selection(session, key),
+        Target::Object(kind, key) => Some(object_selection(session, *kind, key)),
+        Target::Process(slot) => process_selection(session, *slot),
         Target::Fact(_)
         | Target::Message(_)
         | Target::Call(_)
         | Target::Moment(_)
         | Target::Named(_) => None,
     };
-    chosen.map(|chosen| Action::offers(&chosen)).unwrap_or_default()
+    selected.map(|selected| Action::offers(&selected)).unwrap_or_default()
 }
 
-/// A worker machine; a control plane machine is reached by its processes.
-fn node(stage: &Stage, key: &ObjectKey) -> Option<Chosen> {
-    let seen = stage.seen();
-    let machine = seen.directory.machine(&key.name)?;
-    let is_runtime = |slot: &&Slot| matches!(seen.directory.role(**slot), Some(Seat::Runtime(_)));
+/// Handles worker nodes only. Control plane machines are selected through their processes.
+fn node_selection(session: &OpenScenario, key: &ObjectKey) -> Option<Chosen> {
+    let observation = session.observation();
+    let machine = observation.directory.machine(&key.name)?;
+    let is_runtime =
+        |slot: &&Slot| matches!(observation.directory.role(**slot), Some(Seat::Runtime(_)));
     let runtime = machine.slots.iter().find(is_runtime)?;
-    let stored = seen.model.get(Kind::Node, key).and_then(Node::of);
+    let stored = observation.model.get(Kind::Node, key).and_then(Node::of);
     Some(Chosen::Node {
         name: key.name.to_string(),
-        state: stage.timeline().run().sim().state(*runtime),
+        state: session.timeline().run().sim().state(*runtime),
         cordoned: stored.is_some_and(|node| node.spec.unschedulable),
     })
 }
 
-fn object(stage: &Stage, kind: Kind, key: &ObjectKey) -> Chosen {
+fn object_selection(session: &OpenScenario, kind: Kind, key: &ObjectKey) -> Chosen {
     let object = fact_sentence::object(kind, key);
-    let stored = stage.seen().model.get(kind, key);
+    let stored = session.observation().model.get(kind, key);
     if let Some(pod) = stored.and_then(Pod::of) {
         let node = Some(pod.spec.node_name.to_string()).filter(|name| !name.is_empty());
         return Chosen::Pod { object, node };
@@ -118,16 +122,16 @@ fn object(stage: &Stage, kind: Kind, key: &ObjectKey) -> Chosen {
     Chosen::Object(object)
 }
 
-fn process(stage: &Stage, slot: Slot) -> Option<Chosen> {
-    let directory = &stage.seen().directory;
+fn process_selection(session: &OpenScenario, slot: Slot) -> Option<Chosen> {
+    let directory = &session.observation().directory;
     let name = directory.name(slot);
     let number = name.rsplit('-').next().and_then(|end| end.parse::<u32>().ok()).unwrap_or(1);
     let host = directory.machine_of(slot).map(|machine| machine.name.to_string());
-    let on_host = |word: &str| host.as_ref().map(|host| format!("{word}(\"{host}\")"));
-    let state = stage.timeline().run().sim().state(slot);
+    let on_host = |component: &str| host.as_ref().map(|host| format!("{component}(\"{host}\")"));
+    let state = session.timeline().run().sim().state(slot);
     let target = match directory.role(slot)? {
         Seat::Etcd(_) => {
-            let of = stage.timeline().run().plan().cluster.etcd;
+            let of = session.timeline().run().plan().cluster.etcd;
             return Some(Chosen::Member { number, of, state });
         }
         Seat::ApiServer(_) => format!("apiserver({number})"),
@@ -151,42 +155,44 @@ fn process(stage: &Stage, slot: Slot) -> Option<Chosen> {
 mod tests {
     use super::*;
     use crate::course::embedded_assets;
-    use crate::dashboard::app::open_scenario_state::Opened;
+    use crate::dashboard::app::open_scenario_state::LoadedScenario;
     use crate::kernel::SimTime;
     use crate::scenario::{Overrides, load};
     use crate::texts::assert_pair;
 
-    /// A scenario at 65 s, with the offers for all its objects and processes.
-    fn all_offers(scenario: &str) -> (Stage, Vec<Offer>) {
+    /// Runs a scenario to 65 s and collects the menu entries of all objects and processes.
+    fn collect_menu_entries(scenario: &str) -> (OpenScenario, Vec<Offer>) {
         let name = format!("scenarios/{scenario}.ron");
         let plan = load(&[&name], &Overrides::default(), &embedded_assets::EmbeddedSources)
             .value
             .expect("a plan");
         let plan = std::sync::Arc::new(plan);
-        let opened = Opened { name, text: None, plan, lesson: None };
-        let mut stage = Stage::new(opened).expect("a stage");
-        stage.timeline_mut().seek(SimTime::from_secs(65));
-        let seen = stage.seen();
+        let opened = LoadedScenario { name, text: None, plan, lesson: None };
+        let mut session = OpenScenario::new(opened).expect("a stage");
+        session.timeline_mut().seek(SimTime::from_secs(65));
+        let observation = session.observation();
         let objects = Kind::ALL.iter().flat_map(|kind| {
-            seen.model.all(*kind).map(|object| Target::Object(*kind, object.key()))
+            observation.model.all(*kind).map(|object| Target::Object(*kind, object.key()))
         });
-        let slots = seen.directory.machines().iter().flat_map(|machine| &machine.slots);
-        let all: Vec<Target> = objects.chain(slots.map(|slot| Target::Process(*slot))).collect();
-        let all = all.iter().flat_map(|target| offers(&stage, target)).collect();
-        (stage, all)
+        let slots = observation.directory.machines().iter().flat_map(|machine| &machine.slots);
+        let targets: Vec<Target> =
+            objects.chain(slots.map(|slot| Target::Process(*slot))).collect();
+        let entries = targets.iter().flat_map(|target| menu_entries(&session, target)).collect();
+        (session, entries)
     }
 
     #[test]
-    fn kubectl_accepts_the_line_of_every_offer_that_is_not_a_fault() {
+    fn every_non_fault_menu_entry_has_a_valid_kubectl_command() {
         let beyond_kubectl = ["recover", "resume", "heal", "etcdctl", "etcd_load", "snapshot_save"];
-        let (stage, offers) = all_offers("node-failure");
+        let (session, offers) = collect_menu_entries("node-failure");
         let unoffered = ["uncordon(\"n1\")".to_owned()];
         let mut verbs = std::collections::BTreeSet::new();
-        for words in offers.into_iter().map(|offer| offer.words).chain(unoffered) {
-            let action = action_now(&words, &stage.as_it_is(), Lang::En).expect(&words);
+        for step in offers.into_iter().map(|offer| offer.words).chain(unoffered) {
+            let action =
+                action_now(&step, &session.current_cluster_state(), Lang::En).expect(&step);
             let has_none = action.written().is_some() || beyond_kubectl.contains(&action.word());
-            let line = line_of(&stage, &words);
-            assert_eq!(line.is_none(), has_none, "{words}: {line:?}");
+            let line = action_command_line(&session, &step);
+            assert_eq!(line.is_none(), has_none, "{step}: {line:?}");
             let Some(line) = line else { continue };
             prova_kubectl::Invocation::new(&prova_kubectl::split(&line).expect(&line))
                 .expect(&line);
@@ -195,21 +201,22 @@ mod tests {
         assert_eq!(verbs.len(), 10, "{verbs:?}");
 
         let action = crate::scenario::load::action("create_job(\"cronjob/shop/mail\")", Lang::En);
-        let line = kubectl_line(&action.expect("a step"), stage.seen()).expect("a line");
+        let line =
+            kubectl_equivalent(&action.expect("a step"), session.observation()).expect("a line");
         assert_eq!(line, "kubectl -n shop create job mail-manual --from=cronjob/mail");
         prova_kubectl::Invocation::new(&prova_kubectl::split(&line).expect(&line)).expect(&line);
     }
 
     #[test]
-    fn every_offer_is_a_word_of_the_scenario_language() {
-        let (stage, offers) = all_offers("leader-election");
-        let mut told = 0;
-        for Offer { text, words, .. } in offers {
-            told += 1;
-            assert_pair(&words, text);
-            let read = action_now(&words, &stage.as_it_is(), Lang::Tr);
-            assert!(read.is_ok(), "{words}: {read:?}");
+    fn every_menu_entry_is_a_valid_scenario_step() {
+        let (session, offers) = collect_menu_entries("leader-election");
+        let mut count = 0;
+        for Offer { text, words: step, .. } in offers {
+            count += 1;
+            assert_pair(&step, text);
+            let parsed = action_now(&step, &session.current_cluster_state(), Lang::Tr);
+            assert!(parsed.is_ok(), "{step}: {parsed:?}");
         }
-        assert!(told > 60, "{told}");
+        assert!(count > 60, "{count}");
     }
 }

@@ -1,7 +1,7 @@
 //! Forks a run into branches and compares them.
 
 use crate::dashboard::page_model::{Page, Role, Text};
-use crate::dashboard::views::futures_page;
+use crate::dashboard::views::branch_comparison_page;
 use crate::kernel::SimTime;
 use crate::lab::{Change, MarkKind};
 use crate::narration::number_format;
@@ -15,27 +15,27 @@ use crate::texts::diagnostics::Frame;
 use crate::texts::{Key as _, Lang};
 
 use super::goto_parser::mark_name;
-use super::incremental_seek::Chase;
-use super::open_scenario_state::{Branch, Other, Stage};
-use super::prompt_actions::Doing;
-use super::prompt_overlay::{Ask, Item};
+use super::incremental_seek::Seek;
+use super::open_scenario_state::{Branch, ComparisonBase, OpenScenario};
+use super::prompt_actions::MenuAction;
+use super::prompt_overlay::{MenuItem, PromptKind};
 use super::ui_state::UiState;
 
-/// A diagnostic as one line: its message, then what may have been meant or else its help.
-fn one_line(found: &Diagnostic, lang: Lang) -> String {
-    let more = if found.suggestions.is_empty() {
-        found.code.help.map(|help| help.fill(lang, &found.words(lang)))
+/// Formats the message followed by the suggestions, or by the help text if there are none.
+fn format_diagnostic_line(diagnostic: &Diagnostic, lang: Lang) -> String {
+    let detail = if diagnostic.suggestions.is_empty() {
+        diagnostic.code.help.map(|help| help.fill(lang, &diagnostic.words(lang)))
     } else {
-        Some(format!("{}: {}", Frame::Suggestion.text(lang), found.suggestions.join(", ")))
+        Some(format!("{}: {}", Frame::Suggestion.text(lang), diagnostic.suggestions.join(", ")))
     };
-    [found.message(lang)].into_iter().chain(more).collect::<Vec<_>>().join("; ")
+    [diagnostic.message(lang)].into_iter().chain(detail).collect::<Vec<_>>().join("; ")
 }
 
-/// The scenario's text with the change in it; none where the text cannot say it.
-fn told(text: Option<&str>, change: &Change) -> Option<String> {
+/// Returns `None` if the change cannot be expressed in the scenario source.
+fn apply_change_to_source(text: Option<&str>, change: &Change) -> Option<String> {
     let text = text?;
     match change {
-        // User actions are written into it when it is saved.
+        // User actions are added to the source on save.
         Change::Nothing | Change::Act(_) | Change::WithoutAction(_) => Some(text.to_owned()),
         Change::Seed(seed) => with_field(text, &["seed"], &seed.to_string()),
         Change::Setting(name, value) => with_setting(text, name, value),
@@ -44,66 +44,71 @@ fn told(text: Option<&str>, change: &Change) -> Option<String> {
 }
 
 impl UiState {
-    /// What may be otherwise in another future.
-    pub(super) fn ask_fork(&mut self) {
+    pub(super) fn open_fork_menu(&mut self) {
         let lang = self.look.lang;
-        let Some(stage) = &self.stage else { return };
-        let now = stage.now();
-        let say = |key: Say| Text::plain(key.text(lang));
-        let here = Say::ForkHere.fill(lang, &[("at", number_format::moment(lang, now))]);
-        let same = Doing::Fork(here.clone(), Box::new(Change::Nothing));
+        let Some(session) = &self.session else { return };
+        let now = session.now();
+        let text = |key: Say| Text::plain(key.text(lang));
+        let label = Say::ForkHere.fill(lang, &[("at", number_format::moment(lang, now))]);
+        let same = MenuAction::Fork(label.clone(), Box::new(Change::Nothing));
         let mut items = vec![
-            Item::new(
-                say(Say::ForkSetting),
-                say(Say::ForkSettingHow),
-                Doing::Further(Ask::Settings, String::new()),
+            MenuItem::new(
+                text(Say::ForkSetting),
+                text(Say::ForkSettingHow),
+                MenuAction::OpenPrompt(PromptKind::Settings, String::new()),
             ),
-            Item::new(
-                say(Say::ForkAct),
-                say(Say::ForkActHow),
-                Doing::Further(Ask::Action, String::new()),
+            MenuItem::new(
+                text(Say::ForkAct),
+                text(Say::ForkActHow),
+                MenuAction::OpenPrompt(PromptKind::Action, String::new()),
             ),
         ];
-        let mut without = |at: SimTime, word: &str, about: &str, change: Change| {
+        let mut add_removal = |at: SimTime, word: &str, description: &str, change: Change| {
             let args = [("at", number_format::moment(lang, at)), ("step", word.to_owned())];
             let name = Say::ForkWithout.fill(lang, &args);
-            let doing = Doing::Fork(name.clone(), Box::new(change));
-            items.push(Item::new(Text::plain(name), Text::new(Role::Faint, about), doing));
+            let on_select = MenuAction::Fork(name.clone(), Box::new(change));
+            items.push(MenuItem::new(
+                Text::plain(name),
+                Text::new(Role::Faint, description),
+                on_select,
+            ));
         };
-        let run = stage.timeline().run();
-        let told = |at: SimTime| !stage.secret || at <= stage.reached;
-        for (number, step) in run.plan().steps.iter().enumerate().filter(|(_, it)| told(it.at)) {
+        let run = session.timeline().run();
+        let is_revealed = |at: SimTime| !session.hides_future || at <= session.reached;
+        for (number, step) in
+            run.plan().steps.iter().enumerate().filter(|(_, step)| is_revealed(step.at))
+        {
             let word = name_of(step.action.value.word(), lang);
-            without(step.at, word, &step.note, Change::WithoutStep(number));
+            add_removal(step.at, word, &step.note, Change::WithoutStep(number));
         }
         for (number, (at, action)) in run.actions().iter().enumerate() {
-            without(at, name_of(action.action.word(), lang), "", Change::WithoutAction(number));
+            add_removal(at, name_of(action.action.word(), lang), "", Change::WithoutAction(number));
         }
-        items.push(Item::new(
-            say(Say::ForkSeed),
-            say(Say::ForkSeedHow),
-            Doing::Further(Ask::Seed, String::new()),
+        items.push(MenuItem::new(
+            text(Say::ForkSeed),
+            text(Say::ForkSeedHow),
+            MenuAction::OpenPrompt(PromptKind::Seed, String::new()),
         ));
-        items.push(Item::new(say(Say::ForkSame), Text::plain(here), same));
-        self.ask(Ask::Fork, Say::ForkTitle, None, items);
-        self.explain(Say::ForkHow);
+        items.push(MenuItem::new(text(Say::ForkSame), Text::plain(label), same));
+        self.open_prompt(PromptKind::Fork, Say::ForkTitle, None, items);
+        self.set_prompt_help(Say::ForkHow);
     }
 
-    /// Every flag that can have another value; what was changed already comes first.
-    pub(super) fn ask_settings(&mut self) {
-        let Some(stage) = &self.stage else { return };
-        let set = &stage.timeline().run().plan().cluster.settings;
-        let mut items: Vec<Item> = Vec::new();
+    /// Lists all configurable flags and highlights the overridden ones.
+    pub(super) fn open_settings_menu(&mut self) {
+        let Some(session) = &self.session else { return };
+        let overrides = &session.timeline().run().plan().cluster.settings;
+        let mut items: Vec<MenuItem> = Vec::new();
         for setting in settings::all() {
             let name = setting.full_name();
-            let value = set.get(&name).unwrap_or(&setting.default).clone();
-            let doing = Doing::Further(Ask::Setting(name.clone()), value.clone());
-            let role = if set.contains_key(&name) { Role::Accent } else { Role::Faint };
-            items.push(Item::new(Text::plain(name), Text::new(role, value), doing));
+            let value = overrides.get(&name).unwrap_or(&setting.default).clone();
+            let action = MenuAction::OpenPrompt(PromptKind::Setting(name.clone()), value.clone());
+            let role = if overrides.contains_key(&name) { Role::Accent } else { Role::Faint };
+            items.push(MenuItem::new(Text::plain(name), Text::new(role, value), action));
         }
-        // What people change first: how patient the cluster is.
-        let patience = |item: &Item| {
-            let name = item.words[0].letters();
+        // Tolerations and grace periods come first because they are changed most often.
+        let priority = |item: &MenuItem| {
+            let name = item.columns[0].letters();
             if name.contains("unreachable-toleration") {
                 0
             } else if name.contains("toleration") || name.contains("grace-period") {
@@ -112,202 +117,207 @@ impl UiState {
                 2
             }
         };
-        items.sort_by_key(patience);
-        self.ask(Ask::Settings, Say::SettingTitle, Some(Say::NarrowLabel), items);
-        self.explain(Say::SettingHow);
+        items.sort_by_key(priority);
+        self.open_prompt(PromptKind::Settings, Say::SettingTitle, Some(Say::NarrowLabel), items);
+        self.set_prompt_help(Say::SettingHow);
     }
 
-    /// Errors: the flag cannot hold this value, or it is not simulated, or nobody knows it.
-    pub(super) fn fork_setting(&mut self, name: &str, value: &str) -> Result<(), String> {
-        let Some(stage) = &self.stage else { return Ok(()) };
-        let set = &stage.timeline().run().plan().cluster.settings;
-        if let Some(refusal) = settings::refusal(set, name, value) {
-            return Err(one_line(&refusal, self.look.lang));
+    /// Errors: the value is invalid, or the flag is unknown or not simulated.
+    pub(super) fn fork_with_setting(&mut self, name: &str, value: &str) -> Result<(), String> {
+        let Some(session) = &self.session else { return Ok(()) };
+        let overrides = &session.timeline().run().plan().cluster.settings;
+        if let Some(error) = settings::refusal(overrides, name, value) {
+            return Err(format_diagnostic_line(&error, self.look.lang));
         }
-        let known = settings::find(name).ok();
-        let branch = format!("{}={value}", known.as_ref().map_or(name, |known| known.flag));
-        let name = known.map_or_else(|| name.to_owned(), |known| known.full_name());
+        let setting = settings::find(name).ok();
+        let branch = format!("{}={value}", setting.as_ref().map_or(name, |setting| setting.flag));
+        let name = setting.map_or_else(|| name.to_owned(), |setting| setting.full_name());
         self.fork(branch, Change::Setting(name, value.to_owned()))
     }
 
-    /// Adds a branch and stands on it, at the same moment.
+    /// Adds a branch and switches to it at the current time.
     ///
     /// Errors: the changed cluster cannot be built.
     pub(super) fn fork(&mut self, name: String, change: Change) -> Result<(), String> {
-        let Some(stage) = &mut self.stage else { return Ok(()) };
-        stage.stop();
-        let text = told(stage.branches[stage.current].text.as_deref(), &change);
-        let (now, anew) = (stage.now(), change.begins_anew());
-        let timeline = stage.timeline().fork_off(change).map_err(|why| why.to_string())?;
-        stage.branches.push(Branch { name: name.clone(), text, timeline, given: None });
-        let from = std::mem::replace(&mut stage.current, stage.branches.len() - 1);
-        stage.saved = false;
-        stage.forget_numbers();
-        if anew {
-            stage.go(now);
+        let Some(session) = &mut self.session else { return Ok(()) };
+        session.stop();
+        let text =
+            apply_change_to_source(session.branches[session.current].text.as_deref(), &change);
+        let (now, restarts) = (session.now(), change.begins_anew());
+        let timeline = session.timeline().fork_off(change).map_err(|error| error.to_string())?;
+        session.branches.push(Branch { name: name.clone(), text, timeline, origin: None });
+        let from = std::mem::replace(&mut session.current, session.branches.len() - 1);
+        session.saved = false;
+        session.clear_branch_specific_targets();
+        if restarts {
+            session.go_to_time(now);
         } else {
-            stage.continues = Some((from, stage.current));
+            session.continues = Some((from, session.current));
         }
-        let args = [("number", (stage.current + 1).to_string()), ("name", name)];
+        let args = [("number", (session.current + 1).to_string()), ("name", name)];
         self.tell(Role::Mark, self.words().fill(Say::Forked, &args));
         Ok(())
     }
 
-    /// A branch's name; the first one is called what the scenario says.
+    /// Returns the numbered display name of a branch. The first branch has a default name.
     pub(super) fn branch_name(&self, number: usize) -> String {
         let lang = self.look.lang;
-        let name = self.stage.as_ref().and_then(|stage| stage.branches.get(number));
+        let name = self.session.as_ref().and_then(|session| session.branches.get(number));
         let name = name.map(|branch| branch.name.clone()).unwrap_or_default();
         let name = if name.is_empty() { Say::FirstBranch.text(lang).to_owned() } else { name };
         let args = [("number", (number + 1).to_string()), ("name", name)];
         Say::BranchName.fill(lang, &args)
     }
 
-    /// The same in a word, for a row of a picture.
+    /// Returns a name short enough for a row label in a figure.
     fn short_branch_name(&self, number: usize) -> String {
-        const WORD: usize = 14;
+        const MAX_NAME_CHARS: usize = 14;
         let lang = self.look.lang;
-        let branch = self.stage.as_ref().and_then(|stage| stage.branches.get(number));
+        let branch = self.session.as_ref().and_then(|session| session.branches.get(number));
         match branch.map(|branch| branch.name.as_str()) {
             Some("") | None => Say::FirstBranch.text(lang).to_owned(),
-            Some(name) if name.chars().count() <= WORD => name.to_owned(),
+            Some(name) if name.chars().count() <= MAX_NAME_CHARS => name.to_owned(),
             Some(_) => Say::BranchNumber.fill(lang, &[("number", (number + 1).to_string())]),
         }
     }
 
-    /// Two branches by what came out of them, the older one first.
-    pub(super) fn outcomes(&self, stage: &Stage, other: usize) -> Page {
-        let (first, second) = (other.min(stage.current), other.max(stage.current));
+    /// Compares the outcomes of two branches, the older one first.
+    pub(super) fn outcome_comparison_page(&self, session: &OpenScenario, other: usize) -> Page {
+        let (first, second) = (other.min(session.current), other.max(session.current));
         let side = |number: usize| {
-            let branch = stage.branches.get(number)?;
+            let branch = session.branches.get(number)?;
             Some((&branch.timeline, self.short_branch_name(number)))
         };
         let both = side(first).zip(side(second));
         both.map_or_else(Page::default, |(first, second)| {
-            futures_page([first, second], stage.now(), self.look.lang)
+            branch_comparison_page([first, second], session.now(), self.look.lang)
         })
     }
 
-    pub(super) fn ask_branches(&mut self) {
+    pub(super) fn open_branch_menu(&mut self) {
         let lang = self.look.lang;
-        let Some(stage) = &self.stage else { return };
-        let items = (0..stage.branches.len()).map(|number| {
-            let at = stage.branches[number].timeline.cursor().at;
-            let here = number == stage.current;
-            let role = if here { Role::Strong } else { Role::Plain };
-            let about = if here { Say::BranchHere.text(lang) } else { "" };
-            let about = format!("{}  {about}", number_format::moment(lang, at));
-            Item::new(
+        let Some(session) = &self.session else { return };
+        let items = (0..session.branches.len()).map(|number| {
+            let at = session.branches[number].timeline.cursor().at;
+            let is_current = number == session.current;
+            let role = if is_current { Role::Strong } else { Role::Plain };
+            let description = if is_current { Say::BranchHere.text(lang) } else { "" };
+            let description = format!("{}  {description}", number_format::moment(lang, at));
+            MenuItem::new(
                 Text::new(role, self.branch_name(number)),
-                Text::plain(about),
-                Doing::Branch(number),
+                Text::plain(description),
+                MenuAction::SwitchBranch(number),
             )
         });
         let items = items.collect();
-        self.ask(Ask::Branches, Say::BranchesTitle, None, items);
+        self.open_prompt(PromptKind::Branches, Say::BranchesTitle, None, items);
     }
 
-    /// Stands on a branch, at the moment where the reader stands now.
-    pub(super) fn stand_on(&mut self, number: usize) {
+    /// Switches branches, keeping the current time.
+    pub(super) fn switch_to_branch(&mut self, number: usize) {
         let lang = self.look.lang;
-        let Some(stage) = &mut self.stage else { return };
-        if number >= stage.branches.len() {
+        let Some(session) = &mut self.session else { return };
+        if number >= session.branches.len() {
             return;
         }
-        stage.stop();
-        let now = stage.now();
-        stage.current = number;
-        stage.forget_numbers();
-        stage.go(now);
+        session.stop();
+        let now = session.now();
+        session.current = number;
+        session.clear_branch_specific_targets();
+        session.go_to_time(now);
         let name = self.branch_name(number);
         self.tell(Role::Mark, Say::OnBranch.fill(lang, &[("name", name)]));
     }
 
-    /// What the present can be compared with.
-    pub(super) fn ask_compare(&mut self) {
+    pub(super) fn open_compare_menu(&mut self) {
         let lang = self.look.lang;
-        let Some(stage) = &self.stage else { return };
+        let Some(session) = &self.session else { return };
         let mut items = Vec::new();
-        for number in (0..stage.branches.len()).filter(|number| *number != stage.current) {
-            let about = Text::plain(Say::CompareSameTime.text(lang));
+        for number in (0..session.branches.len()).filter(|number| *number != session.current) {
+            let description = Text::plain(Say::CompareSameTime.text(lang));
             let name = Text::plain(self.branch_name(number));
-            items.push(Item::new(name, about, Doing::Other(number)));
+            items.push(MenuItem::new(name, description, MenuAction::CompareWithBranch(number)));
         }
-        let now = stage.now();
-        for mark in stage.told_marks().into_iter().filter(|mark| mark.at != now) {
+        let now = session.now();
+        for mark in session.visible_marks().into_iter().filter(|mark| mark.at != now) {
             let role = match mark.kind {
                 MarkKind::Bookmark | MarkKind::Own => Role::Mark,
                 MarkKind::Step | MarkKind::Action => Role::Act,
             };
             let at = number_format::moment(lang, mark.at);
-            let about = Text::new(role, format!("{at}  {}", mark.note));
+            let description = Text::new(role, format!("{at}  {}", mark.note));
             let name = mark_name(&mark, lang).to_owned();
             let item = Text::plain(name.as_str());
-            items.push(Item::new(item, about, Doing::Moment(name, mark.at)));
+            items.push(MenuItem::new(
+                item,
+                description,
+                MenuAction::CompareWithTime(name, mark.at),
+            ));
         }
         let begin = Say::TheBeginning.text(lang).to_owned();
-        let item = Item::new(
+        let item = MenuItem::new(
             Text::plain(begin.as_str()),
             Text::plain(""),
-            Doing::Moment(begin, SimTime::ZERO),
+            MenuAction::CompareWithTime(begin, SimTime::ZERO),
         );
         items.push(item);
-        self.ask(Ask::Compare, Say::CompareTitle, None, items);
-        self.explain(Say::CompareHow);
+        self.open_prompt(PromptKind::Compare, Say::CompareTitle, None, items);
+        self.set_prompt_help(Say::CompareHow);
     }
 
     pub(super) fn compare_with_moment(&mut self, name: &str, at: SimTime) {
         let name = format!("{name} ({})", number_format::moment(self.look.lang, at));
-        let Some(stage) = &mut self.stage else { return };
-        stage.stop();
-        let scout = Box::new(stage.timeline().scout(at));
-        let told = stage.set_out(Chase::Moment(scout, name));
-        self.hear(told);
+        let Some(session) = &mut self.session else { return };
+        session.stop();
+        let probe = Box::new(session.timeline().scout(at));
+        let update = session.start_seek(Seek::Moment(probe, name));
+        self.apply_update(update);
     }
 
     pub(super) fn compare_with_branch(&mut self, number: usize) {
-        let Some(stage) = &mut self.stage else { return };
-        stage.stop();
-        stage.compare_with(Other::Branch(number));
+        let Some(session) = &mut self.session else { return };
+        session.stop();
+        session.compare_with(ComparisonBase::Branch(number));
     }
 
-    /// The other branch follows the cursor.
-    pub(super) fn follow(&mut self) {
-        if let Some(stage) = &mut self.stage {
-            let steps = stage.first_bite();
-            stage.follow(steps);
+    /// Moves the compared branch to the time of the cursor.
+    pub(super) fn sync_compared_branch(&mut self) {
+        if let Some(session) = &mut self.session {
+            let steps = session.first_batch_size();
+            session.advance_compared_branch(steps);
         }
     }
 }
 
-impl Stage {
-    /// The branch that is compared with by what came out of both; of a large cluster nothing is
-    /// played ahead, so that there is no outcome yet.
-    pub(super) fn outcome(&self) -> Option<usize> {
-        let Some(Other::Branch(number)) = self.other else { return None };
-        (!self.fields && !self.is_large()).then_some(number)
+impl OpenScenario {
+    /// The branch whose outcome is being compared. `None` for a large cluster, which is not simulated ahead
+    /// and so has no outcome yet.
+    pub(super) fn outcome_comparison_branch(&self) -> Option<usize> {
+        let Some(ComparisonBase::Branch(number)) = self.comparison else { return None };
+        (!self.shows_field_diff && !self.is_large()).then_some(number)
     }
 
-    /// From the fields back to what came out; false where they were not seen, or are all there is.
-    pub(super) fn leave_fields(&mut self) -> bool {
-        let branches = matches!(self.other, Some(Other::Branch(_)));
-        let left = branches && !self.is_large() && self.fields;
-        self.fields &= !left;
-        left
+    /// Returns from the field diff to the outcome comparison. Returns false if the diff is not open or is the
+    /// only view.
+    pub(super) fn close_field_diff(&mut self) -> bool {
+        let branches = matches!(self.comparison, Some(ComparisonBase::Branch(_)));
+        let closed = branches && !self.is_large() && self.shows_field_diff;
+        self.shows_field_diff &= !closed;
+        closed
     }
 
-    /// The branch whose end must still be played before two outcomes can be compared.
-    pub(super) fn foresees(&self) -> Option<usize> {
-        let both = [self.current, self.outcome()?];
-        both.into_iter().find(|one| {
-            self.branches.get(*one).is_some_and(|branch| !branch.timeline.is_explored())
+    /// The branch that must still run to its end before the outcomes can be compared.
+    pub(super) fn unexplored_branch(&self) -> Option<usize> {
+        let both = [self.current, self.outcome_comparison_branch()?];
+        both.into_iter().find(|index| {
+            self.branches.get(*index).is_some_and(|branch| !branch.timeline.is_explored())
         })
     }
 
-    pub(super) fn compare_with(&mut self, other: Other) {
-        self.other = Some(other);
-        self.fields = false;
+    pub(super) fn compare_with(&mut self, other: ComparisonBase) {
+        self.comparison = Some(other);
+        self.shows_field_diff = false;
         self.focus = super::Focus::Main;
-        self.other_pane = super::selection::Pane::default();
+        self.comparison_pane = super::selection::Pane::default();
     }
 }

@@ -1,4 +1,4 @@
-//! What a host with buttons and links needs of the dashboard besides keys.
+//! The dashboard API for hosts with buttons and links, such as the browser.
 
 use crate::dashboard::default_key_bindings::Command;
 use crate::dashboard::views::VIEWS;
@@ -7,18 +7,18 @@ use crate::texts::Key as _;
 use crate::texts::dashboard::general::Say;
 
 use super::lessons::Lessons;
-use super::screen_frame::pace_words;
+use super::screen_frame::format_speed;
 use super::{App, DisplayOptions};
 
-/// The branch that the reader stands on.
+/// The branch that is currently shown.
 #[derive(Clone, Copy, Debug)]
 #[doc(hidden)]
 pub struct CurrentBranch<'a> {
-    /// The name of the scenario, from which it names its manifests.
+    /// The scenario's path, against which its manifests are resolved.
     pub name: &'a str,
-    /// The text that plays it without the user's actions, if there is one.
+    /// The scenario source without the user's actions, if available.
     pub text: Option<&'a str>,
-    /// The run.
+    /// The branch's timeline.
     pub timeline: &'a Timeline,
     /// The id of the view.
     pub view: &'static str,
@@ -26,62 +26,62 @@ pub struct CurrentBranch<'a> {
 
 #[doc(hidden)]
 impl App {
-    /// From now on, what needs a terminal says that it needs the installed program.
+    /// Makes features that need a terminal report that they require the installed program.
     pub fn set_in_browser(&mut self) {
         self.ui.is_in_browser = true;
     }
 
-    /// The display options, to be changed.
-    pub fn look_mut(&mut self) -> &mut DisplayOptions {
+    /// Mutable access to the display options.
+    pub fn display_options_mut(&mut self) -> &mut DisplayOptions {
         &mut self.ui.look
     }
 
-    /// The branch that the reader stands on.
+    /// The branch that is currently shown.
     #[must_use]
     pub fn current_branch(&self) -> Option<CurrentBranch<'_>> {
-        let stage = self.ui.stage.as_ref()?;
-        let branch = stage.branches.get(stage.current)?;
+        let session = self.ui.session.as_ref()?;
+        let branch = session.branches.get(session.current)?;
         Some(CurrentBranch {
-            name: &stage.name,
+            name: &session.name,
             text: branch.text.as_deref(),
             timeline: &branch.timeline,
-            view: VIEWS.get(stage.view)?.id,
+            view: VIEWS.get(session.view)?.id,
         })
     }
 
-    /// The speed of playback, in words.
+    /// The playback speed as a localized label.
     #[must_use]
-    pub fn pace_in_words(&self) -> Option<String> {
-        let (lang, hundredths) = (self.ui.look.lang, self.ui.stage.as_ref()?.pace.hundredths());
+    pub fn speed_label(&self) -> Option<String> {
+        let (lang, hundredths) = (self.ui.look.lang, self.ui.session.as_ref()?.pace.hundredths());
         let facts = || Say::PaceFacts.text(lang).to_owned();
-        Some(hundredths.map_or_else(facts, |hundredths| pace_words(hundredths, lang)))
+        Some(hundredths.map_or_else(facts, |hundredths| format_speed(hundredths, lang)))
     }
 
-    /// Whether letters go into a line of input.
+    /// Whether a text input has focus.
     #[must_use]
     pub fn is_typing(&self) -> bool {
         self.kubectl.is_in_kubectl(&self.ui) || self.lessons.expects_text(&self.ui, &self.exercises)
     }
 
-    /// Whether the kubectl prompt has the keys.
+    /// Whether the kubectl prompt has focus.
     #[must_use]
     pub fn is_at_prompt(&self) -> bool {
         self.kubectl.is_in_kubectl(&self.ui)
     }
 
-    /// Carries out the command of a button, which works whatever has the keys.
-    pub fn push_button(&mut self, command: Command) {
+    /// Executes a button's command, regardless of focus.
+    pub fn press_button(&mut self, command: Command) {
         (self.ui.notice, self.ui.overlay) = (None, None);
         let closes = command == Command::Kubectl && self.kubectl.is_in_kubectl(&self.ui);
-        if closes || command == Command::Why && !self.exercises.is_sealed() {
+        if closes || command == Command::Why && !self.exercises.are_views_locked() {
             self.kubectl.close();
         }
         if !closes {
             self.command(command);
         }
-        self.tell_where_it_stands();
+        self.on_playback_paused();
         self.poll_kubectl();
-        self.with_lessons(Lessons::follow_path);
+        self.with_lessons(Lessons::update_guided_path);
     }
 
     /// Runs a command line at the kubectl prompt; false if no run is open.
@@ -97,45 +97,45 @@ impl App {
     /// Closes everything and shows the course overview.
     pub fn go_home(&mut self) {
         self.ui.notice = None;
-        self.with_lessons(Lessons::leave_path);
+        self.with_lessons(Lessons::leave_guided_path);
     }
 
-    /// Sets out to a state of the run; without a step, to everything that is due by then.
+    /// Starts seeking to a step of the run or, without a step, past all events due at `at`.
     pub fn seek(&mut self, at: crate::kernel::SimTime, step: Option<u64>) {
-        let Some(stage) = &mut self.ui.stage else { return };
-        let at = at.min(stage.timeline().end());
-        stage.stop();
-        stage.set_out_to(step.map_or(Goal::Time(at), |step| Goal::Back(Moment { step, at })));
+        let Some(session) = &mut self.ui.session else { return };
+        let at = at.min(session.timeline().end());
+        session.stop();
+        session.seek_to(step.map_or(Goal::Time(at), |step| Goal::Back(Moment { step, at })));
     }
 
-    /// Sets out to where `--at` would lead. Unlike [`App::go`], it leaves a search to the ticks.
+    /// Starts seeking to a target in `--at` syntax. Unlike [`App::go`], any search continues in later ticks.
     ///
-    /// Errors: a sentence about what is wrong with the words.
-    pub fn seek_words(&mut self, words: &str) -> Result<(), String> {
-        self.go_to_words(words)
+    /// Errors: a message that explains why the target is invalid.
+    pub fn seek_to_text(&mut self, text: &str) -> Result<(), String> {
+        self.go_to_query(text)
     }
 
-    /// Ends a seek where it is.
+    /// Stops a seek at its current position.
     pub fn stop_seeking(&mut self) {
-        self.ui.leave_way();
+        self.ui.stop_playback();
     }
 
-    /// The most simulation steps that setting out to a moment plays.
+    /// The maximum number of simulation steps that run when a seek starts.
     #[must_use]
-    pub fn steps_at_once(&self) -> u64 {
-        self.ui.stage.as_ref().map_or(0, |stage| stage.first_bite())
+    pub fn initial_seek_steps(&self) -> u64 {
+        self.ui.session.as_ref().map_or(0, |session| session.first_batch_size())
     }
 
-    /// The most simulation steps that one tick of a seek plays.
+    /// The maximum number of simulation steps per tick of a seek.
     #[must_use]
     pub fn steps_per_tick(&self) -> u64 {
-        self.ui.stage.as_ref().map_or(0, |stage| stage.bite())
+        self.ui.session.as_ref().map_or(0, |session| session.batch_size())
     }
 
-    /// The open run is not played ahead beyond so many steps; the reader may still go there.
-    pub fn limit_playing_ahead(&mut self, steps: Option<u64>) {
-        if let Some(stage) = &mut self.ui.stage {
-            stage.ahead_max = steps;
+    /// Limits how many steps are simulated ahead. The user can still seek beyond the limit.
+    pub fn limit_lookahead(&mut self, steps: Option<u64>) {
+        if let Some(session) = &mut self.ui.session {
+            session.max_lookahead_step = steps;
         }
     }
 }

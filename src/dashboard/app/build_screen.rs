@@ -3,12 +3,14 @@
 use std::sync::Arc;
 
 use crate::dashboard::lesson_panel::notes_page;
-use crate::dashboard::page_model::{Block, Page, Role, Target, Text, Tier};
+use crate::dashboard::page_model::{Block, Page, Role, SizeTier, Target, Text};
 use crate::dashboard::picture::Headline;
-use crate::dashboard::screen_model::{Focus, Over, Panel, Screen, page_tier, tier};
-use crate::dashboard::selectable_lines::Stop;
-use crate::dashboard::view_context::{Filter, Scene};
-use crate::dashboard::views::{VIEWS, ballot, compare_page, election, known_beside, why};
+use crate::dashboard::screen_model::{Focus, OverlayView, Panel, Screen, page_tier, tier};
+use crate::dashboard::selectable_lines::LineSelection;
+use crate::dashboard::view_context::{TextFilter, ViewContext};
+use crate::dashboard::views::{
+    VIEWS, causes_page, compare_page, election_page, raft_page, side_panel_blocks,
+};
 use crate::kernel::SimTime;
 use crate::lab::compare;
 use crate::narration::number_format;
@@ -18,111 +20,120 @@ use crate::texts::dashboard::general::Say;
 use crate::texts::dashboard::views;
 
 use super::App;
-use super::open_scenario_state::{Other, Stage};
-use super::prompt_overlay::Overlay;
-use super::screen_frame::strip;
+use super::open_scenario_state::{ComparisonBase, OpenScenario};
+use super::prompt_overlay::PromptOverlay;
+use super::screen_frame::build_timeline_strip;
 use super::ui_state::UiState;
 
-/// Pages that were made for this version of the state.
+/// The pages built for the current state.
 #[derive(Debug, Default)]
-pub(super) struct Cache {
+pub(super) struct PageCache {
     pages: Vec<(Focus, PageKey, Arc<Page>)>,
-    /// The last headline, and the page that it was made for.
+    /// The last headline, and the page that it was built for.
     pub(super) headline: Option<(Arc<Page>, Headline)>,
 }
 
-/// What a page depends on.
+/// The cache key: all state that a page depends on.
 #[derive(Clone, Debug, PartialEq)]
 struct PageKey {
     branch: usize,
     step: u64,
     at: u64,
-    /// What was played ahead, for pages that look there.
-    known: (SimTime, usize, usize),
+    /// How far the run was simulated ahead, for pages that use it.
+    lookahead: (SimTime, usize, usize),
     view: usize,
-    /// The reader came by a single step; an election is watched.
+    /// Whether the user single-stepped here, and whether an election is being shown.
     stepped: (bool, bool),
-    /// It plays: nobody reads causes then.
-    plays: bool,
+    /// Whether playback is running, during which causes are not shown.
+    is_playing: bool,
     inside: Option<Target>,
-    /// It is seen as YAML.
+    /// Whether the object is shown as YAML.
     raw: bool,
-    filter: Filter,
-    chosen: Option<Target>,
-    /// With what the page compares: its name, and where that stands.
+    filter: TextFilter,
+    selection: Option<Target>,
+    /// The name and step of the comparison target.
     comparing: Option<(String, u64)>,
-    look: (crate::texts::Lang, bool, (u16, u16)),
+    options: (crate::texts::Lang, bool, (u16, u16)),
 }
 
 impl UiState {
-    /// What the pages of a panel are made from.
-    pub(super) fn scene<'s>(&self, stage: &'s Stage, focus: Focus) -> Scene<'s> {
+    /// The context from which a panel's pages are built.
+    pub(super) fn view_context<'s>(
+        &self,
+        session: &'s OpenScenario,
+        focus: Focus,
+    ) -> ViewContext<'s> {
         let lang = self.look.lang;
-        let pane = stage.pane_of(focus);
-        let chosen = selected(stage, focus);
-        let run = stage.timeline().run();
-        let seen = stage.seen();
-        Scene {
+        let pane = session.pane_of(focus);
+        let selection = selected_target(session, focus);
+        let run = session.timeline().run();
+        let observation = session.observation();
+        ViewContext {
             run,
-            seen,
-            known: stage.timeline().known().seen().unwrap_or(seen),
+            seen: observation,
+            known: session.timeline().known().seen().unwrap_or(observation),
             lang,
             ascii: self.look.ascii,
             tier: page_tier(self.look.size),
-            chosen,
-            inside: pane.inside.last(),
-            raw: pane.raw.is_some(),
+            chosen: selection,
+            inside: pane.open_targets.last(),
+            raw: pane.yaml.is_some(),
             filter: &pane.filter,
-            asks: stage.asks,
+            asks: session.has_open_questions,
         }
     }
 }
 
 impl App {
-    /// The screen as it is now.
+    /// Builds the screen for the current state.
     pub fn screen(&mut self) -> Screen {
-        self.ui.follow();
+        self.ui.sync_compared_branch();
         self.ui.translate_lesson();
-        if let Some(stage) = &mut self.ui.stage {
-            stage.look();
+        if let Some(session) = &mut self.ui.session {
+            session.mark_time_reached();
         }
-        let look = self.ui.look;
-        let mut panels = self.panels();
-        self.hide_forecasts(&mut panels);
-        self.ui.fill(&mut panels);
-        if let (Some(stage), Some(panel)) =
-            (&mut self.ui.stage, panels.iter().find(|panel| panel.focus == Focus::Main))
+        let options = self.ui.look;
+        let mut panels = self.build_panels();
+        self.hide_countdowns(&mut panels);
+        self.ui.fill_spare_space(&mut panels);
+        if let (Some(session), Some(panel)) =
+            (&mut self.ui.session, panels.iter().find(|panel| panel.focus == Focus::Main))
         {
-            stage.watch(&panel.page);
+            session.update_animation(&panel.page);
         }
         let headline = self.headline(&mut panels);
-        let seen = self.ui.stage.as_deref().map(Stage::seen);
-        let requests = seen.map(|seen| seen.flow.seconds().collect()).unwrap_or_default();
-        let overlay = self.ui.overlay.as_ref().map(|overlay| self.over(overlay));
+        let observation = self.ui.session.as_deref().map(OpenScenario::observation);
+        let requests =
+            observation.map(|observation| observation.flow.seconds().collect()).unwrap_or_default();
+        let overlay = self.ui.overlay.as_ref().map(|overlay| self.build_overlay(overlay));
         let console =
             self.kubectl.console(&self.ui, self.output_rows(), self.lessons.placeholder(&self.ui));
-        let status =
-            self.exercises.confirming(&self.ui).filter(|_| overlay.is_none() && console.is_none());
+        let status = self
+            .exercises
+            .seed_check_status(&self.ui)
+            .filter(|_| overlay.is_none() && console.is_none());
         Screen {
-            lang: look.lang,
-            ascii: look.ascii,
-            projector: look.projector.is_some(),
-            size: look.size,
-            top: self.top(),
+            lang: options.lang,
+            ascii: options.ascii,
+            projector: options.projector.is_some(),
+            size: options.size,
+            top: self.top_bar_text(),
             headline,
             requests,
             title: self.title(),
             motion: self.ui.motion(),
             tabs: self.tabs(),
             panels,
-            strip: self.ui.stage.as_ref().filter(|_| !self.exercises.is_sealed()).map(|stage| {
-                let mut strip = strip(stage, look.lang);
-                strip.marks.extend(self.exercises.violations(&self.ui));
-                strip.marks.sort_by_key(|mark| mark.at);
-                strip
-            }),
-            bar: self.bar(),
-            more: self.more(),
+            strip: self.ui.session.as_ref().filter(|_| !self.exercises.are_views_locked()).map(
+                |session| {
+                    let mut strip = build_timeline_strip(session, options.lang);
+                    strip.marks.extend(self.exercises.violations(&self.ui));
+                    strip.marks.sort_by_key(|mark| mark.at);
+                    strip
+                },
+            ),
+            bar: self.key_hints(),
+            more: self.help_hint(),
             overlay,
             notice: self.ui.notice.clone().or(status),
             console,
@@ -130,147 +141,176 @@ impl App {
         }
     }
 
-    fn over(&self, overlay: &Overlay) -> Over {
+    fn build_overlay(&self, overlay: &PromptOverlay) -> OverlayView {
         let empty = Say::NothingFits.fill(self.ui.look.lang, &[("word", overlay.typed.as_str())]);
-        let (page, chosen) = overlay.page(&empty);
+        let (page, selection) = overlay.page(&empty);
         let input = overlay.label.clone().map(|label| (label, overlay.typed.clone()));
-        Over { title: overlay.title.clone(), input, page, chosen, low: overlay.is_low() }
+        OverlayView {
+            title: overlay.title.clone(),
+            input,
+            page,
+            chosen: selection,
+            low: overlay.is_docked_at_bottom(),
+        }
     }
 
-    /// The page that the keys go to.
     pub(super) fn focused_page(&mut self) -> Arc<Page> {
-        let alone = if self.exercises.is_open() { Focus::Task } else { Focus::Main };
-        let focus = self.ui.stage.as_ref().map_or(alone, |stage| stage.focus);
+        let default = if self.exercises.is_open() { Focus::Task } else { Focus::Main };
+        let focus = self.ui.session.as_ref().map_or(default, |session| session.focus);
         self.page(focus)
     }
 
-    /// What the view stands on, wherever the keys go.
-    pub(super) fn chosen_in_view(&mut self) -> Option<Target> {
+    /// The main view's selection, regardless of focus.
+    pub(super) fn main_selection(&mut self) -> Option<Target> {
         let page = self.page(Focus::Main);
-        let stage = self.ui.stage.as_ref()?;
-        stage.pane_of(Focus::Main).stop(&page)?.target().cloned()
+        let session = self.ui.session.as_ref()?;
+        session.pane_of(Focus::Main).selection(&page)?.target().cloned()
     }
 
-    fn panels(&mut self) -> Vec<Panel> {
-        let focus =
-            self.ui.stage.as_ref().map(|stage| stage.focus).filter(|_| !self.exercises.is_sealed());
-        let working = self.exercises.is_open();
+    fn build_panels(&mut self) -> Vec<Panel> {
+        let focus = self
+            .ui
+            .session
+            .as_ref()
+            .map(|session| session.focus)
+            .filter(|_| !self.exercises.are_views_locked());
+        let in_exercise = self.exercises.is_open();
         let Some(focus) = focus else {
-            let alone = if working { Focus::Task } else { Focus::Main };
-            return vec![self.panel(alone)];
+            let default = if in_exercise { Focus::Task } else { Focus::Main };
+            return vec![self.build_panel(default)];
         };
-        self.shown(focus, working).into_iter().map(|focus| self.panel(focus)).collect()
+        self.visible_panels(focus, in_exercise)
+            .into_iter()
+            .map(|focus| self.build_panel(focus))
+            .collect()
     }
 
-    /// Which panels are seen, from left to right; none stands there empty.
-    fn shown(&mut self, focus: Focus, working: bool) -> Vec<Focus> {
-        let comparing = self.ui.stage.as_ref().is_some_and(|stage| stage.other.is_some());
+    /// The visible panels, from left to right. Empty panels are omitted.
+    fn visible_panels(&mut self, focus: Focus, in_exercise: bool) -> Vec<Focus> {
+        let comparing =
+            self.ui.session.as_ref().is_some_and(|session| session.comparison.is_some());
         let tier = tier(self.ui.look.size);
-        // Two values and a reason want the whole width.
+        // A comparison needs the full width for two values and a reason.
         if comparing && focus == Focus::Main
-            || tier < Tier::Wide
+            || tier < SizeTier::Wide
             || self.ui.look.projector.is_some()
         {
             return vec![focus];
         }
         let main = self.page(Focus::Main);
-        let chosen =
-            self.ui.stage.as_deref().and_then(|stage| stage.pane_of(Focus::Main).stop(&main));
-        let object = chosen.as_ref().and_then(Stop::target).and_then(Stage::object_of).is_some();
-        let is_fact = matches!(chosen.as_ref().and_then(Stop::target), Some(Target::Fact(_)));
-        let causes = (object || is_fact && !self.ui.stage.as_deref().is_some_and(Stage::is_large))
+        let selection = self
+            .ui
+            .session
+            .as_deref()
+            .and_then(|session| session.pane_of(Focus::Main).selection(&main));
+        let object = selection
+            .as_ref()
+            .and_then(LineSelection::target)
+            .and_then(OpenScenario::object_of)
+            .is_some();
+        let is_fact =
+            matches!(selection.as_ref().and_then(LineSelection::target), Some(Target::Fact(_)));
+        let causes = (object
+            || is_fact && !self.ui.session.as_deref().is_some_and(OpenScenario::is_large))
             && main.picture().is_none()
             && self.has_causes();
-        let Some(stage) = self.ui.stage.as_deref() else { return vec![focus] };
+        let Some(session) = self.ui.session.as_deref() else { return vec![focus] };
         let picture = main.picture();
-        // Who stands still sees at once why something is in trouble, and whoever goes through a list
-        // of objects what became of each.
+        // Show causes automatically for a problem in a paused diagram, and for the selected object in a
+        // list.
         let follows = match picture {
-            Some(picture) => tier == Tier::Huge && !stage.playing && picture.focus().is_some(),
+            Some(picture) => {
+                tier == SizeTier::Huge && !session.playing && picture.focus().is_some()
+            }
             None => !comparing && causes,
         };
-        let answers = stage.why.is_some() || focus == Focus::Why || follows;
-        let reads = stage.reads || focus == Focus::Lesson;
-        let mut shown = if working { vec![Focus::Task] } else { Vec::new() };
-        if !working || tier == Tier::Huge || matches!(focus, Focus::Main | Focus::Task) {
-            shown.push(Focus::Main);
+        let show_causes = session.explained.is_some() || focus == Focus::Why || follows;
+        let show_lesson = session.is_reading || focus == Focus::Lesson;
+        let mut visible = if in_exercise { vec![Focus::Task] } else { Vec::new() };
+        if !in_exercise || tier == SizeTier::Huge || matches!(focus, Focus::Main | Focus::Task) {
+            visible.push(Focus::Main);
         }
-        // On a large screen the notes have a place of their own beside the picture; where there are
-        // none, what is known has it.
-        let beside = tier == Tier::Huge && picture.is_some() && !working;
-        let notes = beside && stage.has_notes();
-        let known = beside && !notes && !reads;
-        let side = [(Focus::Lesson, reads || notes), (Focus::Why, answers || known)];
-        let mut side: Vec<Focus> =
-            side.into_iter().filter(|(_, wanted)| *wanted).map(|(focus, _)| focus).collect();
-        if tier == Tier::Wide && side.len() > 1 {
-            // There is room for one: what the reader is in, then what was asked.
-            let asked = stage.why.is_some() && focus != Focus::Lesson;
-            side = vec![if asked || focus == Focus::Why { Focus::Why } else { Focus::Lesson }];
+        // On a large screen, the column next to a diagram shows the notes, or the known events if there are
+        // none.
+        let has_side_column = tier == SizeTier::Huge && picture.is_some() && !in_exercise;
+        let notes = has_side_column && session.has_notes();
+        let show_events = has_side_column && !notes && !show_lesson;
+        let side =
+            [(Focus::Lesson, show_lesson || notes), (Focus::Why, show_causes || show_events)];
+        let mut side: Vec<Focus> = side
+            .into_iter()
+            .filter(|(_, is_visible)| *is_visible)
+            .map(|(focus, _)| focus)
+            .collect();
+        if tier == SizeTier::Wide && side.len() > 1 {
+            // Only one side panel fits: prefer the focused one, then requested causes.
+            let has_query = session.explained.is_some() && focus != Focus::Lesson;
+            side = vec![if has_query || focus == Focus::Why { Focus::Why } else { Focus::Lesson }];
         }
-        if working && tier == Tier::Wide && shown.len() > 1 {
+        if in_exercise && tier == SizeTier::Wide && visible.len() > 1 {
             side.clear();
         }
-        // Beside a picture all that is read stands in one column: the picture needs the width.
-        let place = if working && picture.is_some() { 1 } else { shown.len() };
-        shown.splice(place..place, side);
-        shown
+        // All text panels share one column, because a diagram needs the width.
+        let index = if in_exercise && picture.is_some() { 1 } else { visible.len() };
+        visible.splice(index..index, side);
+        visible
     }
 
-    /// Whether the causes that would stand beside the view say anything.
+    /// Whether the causes panel has any content.
     fn has_causes(&mut self) -> bool {
-        tells_causes(&self.page(Focus::Why))
+        has_cause_chain(&self.page(Focus::Why))
     }
 
-    /// The panel to which the key leads; none where there is only one.
+    /// The next panel in focus order, or `None` if there is only one.
     pub(super) fn next_panel(&self) -> Option<Focus> {
-        let stage = self.ui.stage.as_deref()?;
-        let tells = self.has_room_beside(stage);
-        let next = stage.panel_after(self.exercises.is_open(), tells);
-        (next != stage.focus).then_some(next)
+        let session = self.ui.session.as_deref()?;
+        let has_column = self.has_causes_column(session);
+        let next = session.panel_after(self.exercises.is_open(), has_column);
+        (next != session.focus).then_some(next)
     }
 
-    /// The keys go to another panel.
-    pub(super) fn look_into(&mut self, panel: Focus) {
-        if let Some(stage) = &mut self.ui.stage {
-            stage.focus = panel;
+    pub(super) fn focus_panel(&mut self, panel: Focus) {
+        if let Some(session) = &mut self.ui.session {
+            session.focus = panel;
         }
     }
 
-    /// Whether the causes have a column of their own, with room for all that is known.
-    fn has_room_beside(&self, stage: &Stage) -> bool {
-        tier(self.ui.look.size) == Tier::Huge && !self.exercises.is_open() && !stage.has_notes()
+    /// Whether the causes have their own column, with space for all known events.
+    fn has_causes_column(&self, session: &OpenScenario) -> bool {
+        tier(self.ui.look.size) == SizeTier::Huge
+            && !self.exercises.is_open()
+            && !session.has_notes()
     }
 
-    fn panel(&mut self, focus: Focus) -> Panel {
+    fn build_panel(&mut self, focus: Focus) -> Panel {
         let lang = self.ui.look.lang;
         let page = self.page(focus);
-        let (name, pane, active) = match &self.ui.stage {
+        let (name, pane, active) = match &self.ui.session {
             None if focus == Focus::Task => {
                 let pane = self.exercises.task_pane().unwrap_or(&self.ui.home);
                 (Exercise::Name.text(lang), pane, true)
             }
             None => (Say::HomePanel.text(lang), &self.ui.home, true),
-            Some(stage) => {
+            Some(session) => {
                 let (name, pane) = match focus {
-                    Focus::Main if stage.other.is_some() => {
-                        (views::compare::NAME.template(lang), &stage.other_pane)
+                    Focus::Main if session.comparison.is_some() => {
+                        (views::compare::NAME.template(lang), &session.comparison_pane)
                     }
                     Focus::Main => {
-                        (VIEWS[stage.view].name.template(lang), &stage.panes[stage.view])
+                        (VIEWS[session.view].name.template(lang), &session.panes[session.view])
                     }
-                    Focus::Lesson => (Say::LessonName.text(lang), &stage.lesson_pane),
-                    Focus::Why if stage.why.is_none() && !tells_causes(&page) => {
-                        (views::why::WhyWords::Events.text(lang), &stage.why_pane)
+                    Focus::Lesson => (Say::LessonName.text(lang), &session.lesson_pane),
+                    Focus::Why if session.explained.is_none() && !has_cause_chain(&page) => {
+                        (views::why::WhyWords::Events.text(lang), &session.causes_pane)
                     }
-                    Focus::Why => (views::why::NAME.template(lang), &stage.why_pane),
-                    Focus::Task => (Exercise::Name.text(lang), &stage.task_pane),
+                    Focus::Why => (views::why::NAME.template(lang), &session.causes_pane),
+                    Focus::Task => (Exercise::Name.text(lang), &session.task_pane),
                 };
-                (name, pane, stage.focus == focus)
+                (name, pane, session.focus == focus)
             }
         };
         let mut title = Text::new(Role::Title, name);
-        if (self.ui.stage.is_some() || focus == Focus::Task) && !page.title.letters().is_empty() {
+        if (self.ui.session.is_some() || focus == Focus::Task) && !page.title.letters().is_empty() {
             title = title.and(Role::Faint, "  ");
             title.0.extend(page.title.0.iter().cloned());
         }
@@ -278,164 +318,182 @@ impl App {
             let args = [("text", pane.filter.text.as_str())];
             title = title.and(Role::Accent, format!("  {}", Say::Filtered.fill(lang, &args)));
         }
-        let moved = pane.chosen.is_some();
-        Panel { focus, title, chosen: pane.stop(&page), page, spare: Vec::new(), active, moved }
+        let moved = pane.selected.is_some();
+        Panel {
+            focus,
+            title,
+            chosen: pane.selection(&page),
+            page,
+            spare: Vec::new(),
+            active,
+            moved,
+        }
     }
 
-    /// A panel's page; made anew only when something that it depends on changed.
+    /// Returns a panel's page, rebuilding it only if its cache key has changed.
     pub(super) fn page(&mut self, focus: Focus) -> Arc<Page> {
-        // What the task says is told by the host; it is never long.
+        // The task page is short and its content comes from the host, so it is not cached.
         if focus == Focus::Task {
             return Arc::new(self.exercises.task_page(&self.ui));
         }
-        if focus == Focus::Why && tier(self.ui.look.size) >= Tier::Wide {
-            // Its question is taken from the main page.
+        if focus == Focus::Why && tier(self.ui.look.size) >= SizeTier::Wide {
+            // The causes page takes its target from the main page, so build that first.
             self.page(Focus::Main);
         }
         let Some(key) = self.page_key(focus) else {
             return Arc::new(self.lessons.home_page(&self.ui, &self.exercises));
         };
-        let known = self.ui.cache.pages.iter().find(|(of, old, _)| *of == focus && *old == key);
-        if let Some((_, _, page)) = known {
+        let cached =
+            self.ui.cache.pages.iter().find(|(panel, old, _)| *panel == focus && *old == key);
+        if let Some((_, _, page)) = cached {
             return page.clone();
         }
-        let page = Arc::new(self.build(focus));
-        self.ui.cache.pages.retain(|(of, _, _)| *of != focus);
+        let page = Arc::new(self.build_page(focus));
+        self.ui.cache.pages.retain(|(panel, _, _)| *panel != focus);
         self.ui.cache.pages.push((focus, key, page.clone()));
         page
     }
 
     fn page_key(&self, focus: Focus) -> Option<PageKey> {
-        let stage = self.ui.stage.as_deref()?;
-        let pane = stage.pane_of(focus);
-        let cursor = stage.timeline().cursor();
-        let why = match focus {
-            Focus::Why => self.asked(stage),
+        let session = self.ui.session.as_deref()?;
+        let pane = session.pane_of(focus);
+        let cursor = session.timeline().cursor();
+        let why_target = match focus {
+            Focus::Why => self.why_target(session),
             Focus::Main | Focus::Lesson | Focus::Task => None,
         };
-        // The lesson knows what was seen, and what was predicted.
-        let read = || (stage.reached, stage.marks().len(), stage.bets.len());
-        let known = (focus == Focus::Lesson).then(read).unwrap_or_default();
-        let lights = focus == Focus::Main && VIEWS[stage.view].lights_choice;
-        let chosen = selected(stage, focus).cloned();
+        // The lesson page depends on how far the user has watched and on their predictions.
+        let read = || (session.reached, session.marks().len(), session.predictions.len());
+        let lookahead = (focus == Focus::Lesson).then(read).unwrap_or_default();
+        let highlights = focus == Focus::Main && VIEWS[session.view].lights_choice;
+        let selection = selected_target(session, focus).cloned();
         Some(PageKey {
-            branch: stage.current,
+            branch: session.current,
             step: cursor.step,
             at: cursor.at.as_nanos(),
-            known,
-            view: stage.view,
+            lookahead,
+            view: session.view,
             stepped: match focus {
-                Focus::Main => (stage.moves.stepped, stage.votes.is_some()),
+                Focus::Main => (session.animation.stepped, session.election.is_some()),
                 Focus::Lesson | Focus::Why | Focus::Task => (false, false),
             },
-            plays: stage.playing && focus == Focus::Why,
-            inside: pane.inside.last().cloned().or(why),
-            raw: pane.raw.is_some(),
+            is_playing: session.playing && focus == Focus::Why,
+            inside: pane.open_targets.last().cloned().or(why_target),
+            raw: pane.yaml.is_some(),
             filter: pane.filter.clone(),
-            chosen: chosen.filter(|_| lights),
-            comparing: match (&stage.other, focus) {
-                (Some(Other::Branch(number)), Focus::Main) => {
-                    let step = stage.branches.get(*number).map(|one| one.timeline.cursor().step);
-                    // An outcome is another when the rest was played.
-                    let how = (stage.fields, stage.foresees());
-                    Some((format!("{number} {how:?}"), step.unwrap_or(0)))
+            selection: selection.filter(|_| highlights),
+            comparing: match (&session.comparison, focus) {
+                (Some(ComparisonBase::Branch(number)), Focus::Main) => {
+                    let step =
+                        session.branches.get(*number).map(|branch| branch.timeline.cursor().step);
+                    // The outcome changes once the rest of the run has been simulated.
+                    let mode = (session.shows_field_diff, session.unexplored_branch());
+                    Some((format!("{number} {mode:?}"), step.unwrap_or(0)))
                 }
-                (Some(Other::Moment(name, _)), Focus::Main) => Some((name.clone(), 0)),
+                (Some(ComparisonBase::Moment(name, _)), Focus::Main) => Some((name.clone(), 0)),
                 (Some(_), Focus::Lesson | Focus::Why | Focus::Task) | (None, _) => None,
             },
-            look: (self.ui.look.lang, self.ui.look.ascii, self.ui.look.size),
+            options: (self.ui.look.lang, self.ui.look.ascii, self.ui.look.size),
         })
     }
 
-    fn build(&self, focus: Focus) -> Page {
-        let Some(stage) = self.ui.stage.as_deref() else {
+    fn build_page(&self, focus: Focus) -> Page {
+        let Some(session) = self.ui.session.as_deref() else {
             return self.lessons.home_page(&self.ui, &self.exercises);
         };
-        let scene = self.ui.scene(stage, focus);
+        let cx = self.ui.view_context(session, focus);
         match focus {
             Focus::Task => self.exercises.task_page(&self.ui),
-            Focus::Main => match &stage.other {
-                Some(other) => self.differences(stage, other, &scene),
+            Focus::Main => match &session.comparison {
+                Some(other) => self.comparison_page(session, other, &cx),
                 None => {
-                    // An election opens by itself, for who steps through it on the map and for who
-                    // lets it play.
-                    let on_map = stage.view == 0 && scene.inside.is_none();
-                    let election = match (on_map, stage.votes, stage.moves.stepped) {
-                        (true, Some(_), _) => Some(ballot(&scene)),
-                        (true, None, true) => election(&scene),
+                    // The map switches to the election view automatically, both when stepping and during
+                    // playback.
+                    let on_map = session.view == 0 && cx.inside.is_none();
+                    let election = match (on_map, session.election, session.animation.stepped) {
+                        (true, Some(_), _) => Some(raft_page(&cx)),
+                        (true, None, true) => election_page(&cx),
                         (true, None, false) | (false, ..) => None,
                     };
-                    election.unwrap_or_else(|| VIEWS[stage.view].page(&scene))
+                    election.unwrap_or_else(|| VIEWS[session.view].page(&cx))
                 }
             },
             Focus::Why => {
-                let asked = self.asked(stage).filter(|_| stage.why.is_some() || !stage.playing);
-                let room = self.has_room_beside(stage);
-                let mut page = match &asked {
-                    Some(target) => why(&scene, target),
-                    None if room => Page::default(),
+                let target = self
+                    .why_target(session)
+                    .filter(|_| session.explained.is_some() || !session.playing);
+                let has_column = self.has_causes_column(session);
+                let mut page = match &target {
+                    Some(target) => causes_page(&cx, target),
+                    None if has_column => Page::default(),
                     None => notes_page("", &self.words().text(Say::WhyEmpty), true, self.words()),
                 };
-                if room {
-                    page.blocks.extend(known_beside(&scene, asked.as_ref()));
+                if has_column {
+                    page.blocks.extend(side_panel_blocks(&cx, target.as_ref()));
                 }
                 page
             }
-            Focus::Lesson => stage.lesson_page(self.words()),
+            Focus::Lesson => session.lesson_page(self.words()),
         }
     }
 
-    /// What the causes are asked of; where their panel is always seen, of what a key would ask about.
-    fn asked(&self, stage: &Stage) -> Option<Target> {
-        let chosen = || {
-            let (_, _, page) = self.ui.cache.pages.iter().find(|(of, ..)| *of == Focus::Main)?;
-            let pane = stage.pane_of(Focus::Main);
-            // On a calm picture nothing is asked about before the reader moves.
-            let calm = page.picture().is_some_and(|picture| picture.focus().is_none());
-            if calm && pane.chosen.is_none() {
+    /// The target whose causes are shown. On a wide screen it defaults to the current selection.
+    fn why_target(&self, session: &OpenScenario) -> Option<Target> {
+        let selection = || {
+            let (_, _, page) =
+                self.ui.cache.pages.iter().find(|(panel, ..)| *panel == Focus::Main)?;
+            let pane = session.pane_of(Focus::Main);
+            // A diagram without problems has no target until the user selects one.
+            let is_healthy = page.picture().is_some_and(|picture| picture.focus().is_none());
+            if is_healthy && pane.selected.is_none() {
                 return None;
             }
-            pane.stop(page)?.target().cloned()
+            pane.selection(page)?.target().cloned()
         };
-        let always = tier(self.ui.look.size) >= Tier::Wide;
-        stage.why.clone().or_else(|| if always { chosen() } else { None })
+        let always = tier(self.ui.look.size) >= SizeTier::Wide;
+        session.explained.clone().or_else(|| if always { selection() } else { None })
     }
 
-    fn differences(&self, stage: &Stage, other: &Other, scene: &Scene<'_>) -> Page {
-        let here = number_format::moment(self.ui.look.lang, stage.now());
-        if let Some(other) = stage.outcome() {
-            return self.ui.outcomes(stage, other);
+    fn comparison_page(
+        &self,
+        session: &OpenScenario,
+        other: &ComparisonBase,
+        cx: &ViewContext<'_>,
+    ) -> Page {
+        let now = number_format::moment(self.ui.look.lang, session.now());
+        if let Some(other) = session.outcome_comparison_branch() {
+            return self.ui.outcome_comparison_page(session, other);
         }
         match other {
-            Other::Moment(name, then) => {
-                let found = compare(then, scene.seen);
-                compare_page(scene, (name, &here), &found)
+            ComparisonBase::Moment(name, then) => {
+                let diff = compare(then, cx.seen);
+                compare_page(cx, (name, &now), &diff)
             }
-            Other::Branch(number) => {
-                let theirs = stage.branches.get(*number).and_then(|one| one.timeline.run().seen());
-                let found = theirs.map(|theirs| compare(theirs, scene.seen)).unwrap_or_default();
+            ComparisonBase::Branch(number) => {
+                let baseline =
+                    session.branches.get(*number).and_then(|branch| branch.timeline.run().seen());
+                let diff = baseline.map(|baseline| compare(baseline, cx.seen)).unwrap_or_default();
                 let (left, right) =
-                    (self.ui.branch_name(*number), self.ui.branch_name(stage.current));
-                compare_page(scene, (&left, &right), &found)
+                    (self.ui.branch_name(*number), self.ui.branch_name(session.current));
+                compare_page(cx, (&left, &right), &diff)
             }
         }
     }
 }
 
-/// What the reader has selected for a panel. The story in the messages view is that of the object
-/// selected, or opened, in the view before.
-fn selected(stage: &Stage, focus: Focus) -> Option<&Target> {
-    let pane = stage.pane_of(focus);
-    let is_story = VIEWS[stage.view].id == "messages" && pane.inside.is_empty();
-    if focus != Focus::Main || !is_story || !pane.filter.is_empty() {
-        return pane.chosen.as_ref().and_then(Stop::target);
+/// A panel's selection. The messages view shows the history of the object selected or opened in the previous
+/// view.
+fn selected_target(session: &OpenScenario, focus: Focus) -> Option<&Target> {
+    let pane = session.pane_of(focus);
+    let is_history = VIEWS[session.view].id == "messages" && pane.open_targets.is_empty();
+    if focus != Focus::Main || !is_history || !pane.filter.is_empty() {
+        return pane.selected.as_ref().and_then(LineSelection::target);
     }
-    let before = stage.panes.get(stage.last_view)?;
-    let all = before.chosen.as_ref().and_then(Stop::target).into_iter();
-    all.chain(before.inside.last()).find(|target| matches!(target, Target::Object(..)))
+    let before = session.panes.get(session.last_view)?;
+    let targets = before.selected.as_ref().and_then(LineSelection::target).into_iter();
+    targets.chain(before.open_targets.last()).find(|target| matches!(target, Target::Object(..)))
 }
 
-/// Whether there is a chain of causes on a page.
-fn tells_causes(page: &Page) -> bool {
+fn has_cause_chain(page: &Page) -> bool {
     page.blocks.iter().any(|block| matches!(block, Block::Chain(links) if !links.is_empty()))
 }

@@ -11,36 +11,40 @@ use super::lessons::Lessons;
 use super::{App, Effect};
 
 impl App {
-    /// Does what a command says.
+    /// Executes a dashboard command.
     pub fn command(&mut self, command: Command) {
-        if self.exercises.refuses_in_incident(&mut self.ui, command) {
+        if self.exercises.reject_if_forbidden_in_incident(&mut self.ui, command) {
             return;
         }
-        let is_in_task = self.exercises.is_in_task(&self.ui);
+        let is_in_task = self.exercises.is_task_focused(&self.ui);
         match command {
             Command::Quit => self.ui.effects.push(Effect::Quit),
-            Command::Help => self.ui.ask_help(),
-            Command::Palette => self.ui.ask_palette(),
+            Command::Help => self.ui.open_help(),
+            Command::Palette => self.ui.open_command_palette(),
             Command::Theme => self.next_theme(),
             Command::Ascii => self.ui.look.ascii = !self.ui.look.ascii,
-            Command::Motion => self.turn_motion(),
-            Command::Projector => self.turn_projector(),
+            Command::Motion => self.toggle_animation(),
+            Command::Projector => self.toggle_projector_mode(),
             Command::Language => self.switch_language(),
             Command::Skip if self.lessons.is_active() => self.with_lessons(Lessons::skip_step),
-            Command::Lessons if self.lessons.is_active() => self.with_lessons(Lessons::leave_path),
+            Command::Lessons if self.lessons.is_active() => {
+                self.with_lessons(Lessons::leave_guided_path)
+            }
             Command::Up if self.is_at_prompt() => self.kubectl.scroll_kubectl(1),
             Command::Down if self.is_at_prompt() => self.kubectl.scroll_kubectl(-1),
-            Command::StopServing => self.ask_to_stop_serving(),
-            Command::Up => self.step_lines(-1),
-            Command::Down => self.step_lines(1),
-            Command::In | Command::Details => self.go_in(),
-            Command::Hint if self.exercises.is_open() => self.exercises.next_hint(&mut self.ui),
-            Command::Hint => self.hint(),
-            Command::Exercises => self.exercises.ask_exercises(&mut self.ui),
-            Command::Edit => self.exercises.edit(&mut self.ui, &mut self.kubectl),
-            Command::Again => self.exercises.ask_again(&mut self.ui),
+            Command::StopServing => self.request_server_stop(),
+            Command::Up => self.move_selection(-1),
+            Command::Down => self.move_selection(1),
+            Command::In | Command::Details => self.open_selection(),
+            Command::Hint if self.exercises.is_open() => {
+                self.exercises.show_next_hint(&mut self.ui)
+            }
+            Command::Hint => self.show_screen_hint(),
+            Command::Exercises => self.exercises.open_exercise_list(&mut self.ui),
+            Command::Edit => self.exercises.edit_exercise_file(&mut self.ui, &mut self.kubectl),
+            Command::Again => self.exercises.confirm_reset(&mut self.ui),
             Command::Solution => self.exercises.show_solution(&mut self.ui),
-            Command::Skip => self.exercises.skip(&mut self.ui, &mut self.kubectl),
+            Command::Skip => self.exercises.skip_exercise(&mut self.ui, &mut self.kubectl),
             Command::Goto | Command::Why | Command::Compare | Command::Out if is_in_task => {
                 self.task_command(command);
             }
@@ -77,23 +81,23 @@ impl App {
             | Command::Seeds
             | Command::Kubectl
             | Command::Serve
-            | Command::Save => self.stage_command(command),
+            | Command::Save => self.execute_session_command(command),
         }
     }
 
     /// In the task panel these commands refer to the verdict, where it has something to show.
     fn task_command(&mut self, command: Command) {
         let App { ui, exercises, .. } = self;
-        if command == Command::Goto && exercises.means_a_moment(ui) {
-            exercises.go_to_meant(ui);
-        } else if command == Command::Why && exercises.has_failed(ui) {
-            exercises.why_meant(ui);
-        } else if command == Command::Compare && exercises.may_pass_elsewhere(ui) {
-            exercises.compare_with_passing(ui);
+        if command == Command::Goto && exercises.selected_check_has_time(ui) {
+            exercises.go_to_selected_check(ui);
+        } else if command == Command::Why && exercises.selected_check_failed(ui) {
+            exercises.explain_selected_check(ui);
+        } else if command == Command::Compare && exercises.may_pass_on_other_seed(ui) {
+            exercises.compare_with_passing_seed(ui);
         } else if command == Command::Out {
             self.leave_task();
         } else {
-            self.stage_command(command);
+            self.execute_session_command(command);
         }
     }
 
@@ -102,7 +106,7 @@ impl App {
             Lang::Tr => Lang::En,
             Lang::En => Lang::Tr,
         };
-        self.with_lessons(Lessons::translate_path);
+        self.with_lessons(Lessons::reload_lesson_language);
         self.exercises.translate_exercise(&mut self.ui, &mut self.kubectl);
     }
 
@@ -113,81 +117,80 @@ impl App {
         self.tell(Role::Accent, Say::ThemeIs.fill(lang, &[("name", name)]));
     }
 
-    /// Keeps the picture still, or lets it move again.
-    fn turn_motion(&mut self) {
+    fn toggle_animation(&mut self) {
         self.ui.look.still = !self.ui.look.still;
-        let say = if self.ui.look.still { Say::MotionOff } else { Say::MotionOn };
-        self.tell(Role::Accent, say.text(self.ui.look.lang));
+        let message = if self.ui.look.still { Say::MotionOff } else { Say::MotionOn };
+        self.tell(Role::Accent, message.text(self.ui.look.lang));
     }
 
-    /// For a room full of people, and back.
-    fn turn_projector(&mut self) {
-        let say = if let Some(usual) = self.ui.look.projector.take() {
-            self.ui.look.theme = usual;
+    fn toggle_projector_mode(&mut self) {
+        let message = if let Some(previous) = self.ui.look.projector.take() {
+            self.ui.look.theme = previous;
             Say::ProjectorOff
         } else {
             self.ui.look.projector = Some(self.ui.look.theme);
             if self.ui.look.theme.has_colours() {
                 self.ui.look.theme = Theme::projected();
             }
-            if let Some(stage) = self.ui.stage.as_mut().filter(|stage| stage.view != 0) {
-                stage.show(0);
+            if let Some(session) = self.ui.session.as_mut().filter(|session| session.view != 0) {
+                session.show_view(0);
             }
             Say::ProjectorOn
         };
-        self.tell(Role::Accent, say.text(self.ui.look.lang));
+        self.tell(Role::Accent, message.text(self.ui.look.lang));
     }
 
-    /// What needs an open scenario.
-    fn stage_command(&mut self, command: Command) {
+    /// Executes a command that needs an open scenario.
+    fn execute_session_command(&mut self, command: Command) {
         let lang = self.ui.look.lang;
-        let working = self.exercises.is_open();
-        let Some(stage) = &mut self.ui.stage else {
-            let none = if working { Task::NoRunNow.text(lang) } else { Say::OpenFirst.text(lang) };
-            self.tell(Role::Unknown, none);
+        let in_exercise = self.exercises.is_open();
+        let Some(session) = &mut self.ui.session else {
+            let message =
+                if in_exercise { Task::NoRunNow.text(lang) } else { Say::OpenFirst.text(lang) };
+            self.tell(Role::Unknown, message);
             return;
         };
         match command {
-            Command::Play => self.ui.play(),
-            Command::Forward => stage.forward(),
-            Command::Back => stage.back(),
-            Command::NextFact => stage.next_fact(),
-            Command::PreviousFact => stage.previous_fact(),
-            Command::Later => stage.go_by(10),
-            Command::Earlier => stage.go_by(-10),
-            Command::Begin => stage.go_begin(),
-            Command::End => stage.go_end(),
-            Command::Faster => stage.change_pace(1),
-            Command::Slower => stage.change_pace(-1),
-            Command::View(view) => stage.show(view),
-            Command::LastView => stage.show_last(),
+            Command::Play => self.ui.toggle_playback(),
+            Command::Forward => session.step_forward(),
+            Command::Back => session.step_back(),
+            Command::NextFact => session.next_fact(),
+            Command::PreviousFact => session.previous_fact(),
+            Command::Later => session.skip_seconds(10),
+            Command::Earlier => session.skip_seconds(-10),
+            Command::Begin => session.go_to_start(),
+            Command::End => session.go_to_end(),
+            Command::Faster => session.change_speed(1),
+            Command::Slower => session.change_speed(-1),
+            Command::View(view) => session.show_view(view),
+            Command::LastView => session.show_previous_view(),
             Command::List => {
-                if !stage.show_list() {
+                if !session.toggle_list() {
                     self.tell(Role::Unknown, Say::NoList.text(lang));
                 }
             }
             Command::Layer => self.ui.next_layer(),
-            Command::Panel => self.next_panel().into_iter().for_each(|next| self.look_into(next)),
-            Command::NextMatch => self.ui.match_on(true),
-            Command::PreviousMatch => self.ui.match_on(false),
-            Command::Out => self.go_out(),
-            Command::Lessons => self.close(),
-            Command::Why => self.why(),
-            Command::Raw => self.raw(),
-            Command::Goto => self.ui.ask_goto(),
-            Command::Filter => self.ui.ask_filter(),
-            Command::Mark => self.ui.ask_mark(),
-            Command::Marks => self.ui.ask_marks(),
-            Command::Compare => self.ui.ask_compare(),
-            Command::Fork => self.ui.ask_fork(),
-            Command::Branches => self.ui.ask_branches(),
-            Command::Menu => self.ask_menu(),
-            Command::Seeds => self.ui.ask_seeds(),
-            Command::Save => self.ui.ask_save(),
+            Command::Panel => self.next_panel().into_iter().for_each(|next| self.focus_panel(next)),
+            Command::NextMatch => self.ui.seek_to_match(true),
+            Command::PreviousMatch => self.ui.seek_to_match(false),
+            Command::Out => self.navigate_back(),
+            Command::Lessons => self.close_scenario(),
+            Command::Why => self.explain_selection(),
+            Command::Raw => self.show_yaml(),
+            Command::Goto => self.ui.open_goto_prompt(),
+            Command::Filter => self.ui.open_filter_prompt(),
+            Command::Mark => self.ui.open_bookmark_prompt(),
+            Command::Marks => self.ui.open_bookmark_list(),
+            Command::Compare => self.ui.open_compare_menu(),
+            Command::Fork => self.ui.open_fork_menu(),
+            Command::Branches => self.ui.open_branch_menu(),
+            Command::Menu => self.open_action_menu(),
+            Command::Seeds => self.ui.open_seeds_prompt(),
+            Command::Save => self.ui.open_save_prompt(),
             Command::Kubectl => {
                 self.kubectl.open_kubectl(&self.ui, self.exercises.prompt_greeting())
             }
-            Command::Serve => self.ask_to_serve(),
+            Command::Serve => self.request_server_start(),
             Command::Quit
             | Command::Help
             | Command::Palette

@@ -3,22 +3,22 @@
 use crate::dashboard::theme::{THEMES, Theme};
 use crate::texts::Lang;
 
-/// How the screen shall look.
+/// Display settings of the dashboard.
 #[derive(Clone, Copy, Debug)]
 pub struct DisplayOptions {
-    /// The language.
+    /// The language of the user interface.
     pub lang: Lang,
-    /// Signs of ASCII only.
+    /// Whether to draw with ASCII characters only.
     pub ascii: bool,
-    /// Nothing moves on the picture, whatever plays.
+    /// Whether animation is disabled, even during playback.
     pub still: bool,
-    /// For many who look from afar: one panel, large words, few keys.
+    /// Set in projector mode, which shows one panel, large text and few key hints.
     ///
-    /// It holds the theme that comes back afterwards.
+    /// Holds the theme to restore when the mode is turned off.
     pub projector: Option<&'static Theme>,
-    /// The theme.
+    /// The colour theme.
     pub theme: &'static Theme,
-    /// Columns and rows.
+    /// The terminal size in columns and rows.
     pub size: (u16, u16),
 }
 

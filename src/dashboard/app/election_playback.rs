@@ -1,5 +1,5 @@
-//! Plays a Raft election: opens the Raft picture automatically, slows time so that votes are
-//! visible in flight, and pauses briefly on the new leader.
+//! Plays back a Raft election: opens the Raft diagram, slows time so that votes are visible in flight, and
+//! pauses briefly on the new leader.
 
 use crate::cluster::Role as Seat;
 use crate::kernel::{ActorState, SimTime, Slot, Span};
@@ -8,129 +8,146 @@ use crate::observe::{FactId, What};
 use crate::wire::Note;
 use crate::wire::observer_notes::{RaftNote, RaftRole as Role};
 
-use super::incremental_seek::Told;
-use super::open_scenario_state::Stage;
-use super::playback_controls::count;
+use super::incremental_seek::PlaybackUpdate;
+use super::open_scenario_state::OpenScenario;
+use super::playback_controls::saturating_u32;
 
-/// The votes of one election are there after some milliseconds: in these, time runs so many times
-/// slower than outside.
-const SLOW: u64 = 400;
-/// So long do they take.
-const VOTES: Span = Span::millis(8);
-/// An election that goes into another round is watched at this pace.
-const ROUNDS: u64 = 8;
-/// The new leader is looked at for so long.
-const LOOK: Span = Span::millis(2_500);
-/// Without a majority nobody ever wins: so long is that watched.
-const PATIENCE: Span = Span::secs(10);
+/// Votes arrive within milliseconds, so playback runs this many times slower than real time.
+const VOTING_SLOWDOWN: u64 = 400;
+/// The simulated time that one round of voting takes.
+const VOTING_DURATION: Span = Span::millis(8);
+/// The slowdown once an election needs another round.
+const RETRY_SLOWDOWN: u64 = 8;
+/// How long playback pauses on the new leader.
+const LEADER_PAUSE: Span = Span::millis(2_500);
+/// How long to show an election that has no winner, for example without a quorum.
+const ELECTION_PLAYBACK_TIMEOUT: Span = Span::secs(10);
 
-/// An election that is being watched.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct Votes {
-    /// When the first member asked for votes.
-    from: SimTime,
-    /// Real time since then.
-    watched: Span,
-    /// Real time since there is a leader.
-    led: Option<Span>,
+pub(super) struct ElectionPlayback {
+    /// When the first member requested votes.
+    started_at: SimTime,
+    /// Real time since the election started.
+    elapsed: Span,
+    /// Real time since the leader was elected.
+    since_elected: Option<Span>,
 }
 
-/// Whether a member asks for votes, or leads.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Turn {
-    Asks,
-    Leads,
+enum ElectionEvent {
+    CampaignStarted,
+    LeaderElected,
 }
 
-impl Stage {
-    fn turn(&self, id: FactId) -> Option<Turn> {
-        let fact = self.seen().facts.get(id)?;
+impl OpenScenario {
+    fn election_event(&self, id: FactId) -> Option<ElectionEvent> {
+        let fact = self.observation().facts.get(id)?;
         let What::Noted(Note::Raft(RaftNote::Role { role, .. })) = &fact.what else { return None };
         match role {
-            Role::Candidate | Role::PreCandidate => Some(Turn::Asks),
-            Role::Leader => Some(Turn::Leads),
+            Role::Candidate | Role::PreCandidate => Some(ElectionEvent::CampaignStarted),
+            Role::Leader => Some(ElectionEvent::LeaderElected),
             Role::Follower => None,
         }
     }
 
-    /// The first fact of this turn from a number on.
-    fn next_turn(&self, from: u32, turn: Turn) -> Option<FactId> {
-        let all = count(self.seen().facts.len());
-        (from..all).map(FactId).find(|id| self.turn(*id) == Some(turn))
+    /// Finds the first fact for `event`, starting at index `from`.
+    fn find_election_event(&self, from: u32, event: ElectionEvent) -> Option<FactId> {
+        let total = saturating_u32(self.observation().facts.len());
+        (from..total).map(FactId).find(|id| self.election_event(*id) == Some(event))
     }
 
-    /// Whether an election would be seen: on the map, with nothing opened on it.
-    fn sees_the_map(&self) -> bool {
-        self.view == 0 && self.other.is_none() && self.panes[0].inside.is_empty()
+    /// Whether the map is shown with no detail page or comparison open.
+    fn is_map_visible(&self) -> bool {
+        self.view == 0 && self.comparison.is_none() && self.panes[0].open_targets.is_empty()
     }
 
-    /// Whether a member that asks for votes can get a majority: who is cut off or left alone asks for
-    /// ever, and that is no election.
-    fn may_win(&self, asker: Slot) -> bool {
-        let (sim, directory) = (self.timeline().run().sim(), &self.seen().directory);
+    /// A partitioned or sole surviving member campaigns forever, which is not shown as an election.
+    fn can_reach_quorum(&self, candidate: Slot) -> bool {
+        let (sim, directory) = (self.timeline().run().sim(), &self.observation().directory);
         let members = directory.counts().etcd_members;
-        let heard = (0..members).map(|number| directory.slot(Seat::Etcd(number))).filter(|slot| {
-            let lives = sim.state(*slot) == ActorState::Running;
-            lives && (*slot == asker || !sim.links().severs(asker, *slot))
-        });
-        heard.count() * 2 > usize::try_from(members).unwrap_or(usize::MAX)
+        let reachable =
+            (0..members).map(|number| directory.slot(Seat::Etcd(number))).filter(|slot| {
+                let is_running = sim.state(*slot) == ActorState::Running;
+                is_running && (*slot == candidate || !sim.links().severs(candidate, *slot))
+            });
+        reachable.count() * 2 > usize::try_from(members).unwrap_or(usize::MAX)
     }
 
-    /// What was played passed the beginning of an election: back there, to watch it. One that goes on
-    /// without a winner is watched once.
-    pub(super) fn begin_votes(&mut self, before: u32) {
-        let members = self.seen().directory.counts().etcd_members;
-        // In a large cluster no moment is close by that one could go back to.
-        if members < 2 || self.is_large() || !self.sees_the_map() {
+    /// Rewinds to the start of an election if playback has just passed it. An election that continues without
+    /// a winner is shown only once.
+    pub(super) fn start_election_playback(&mut self, before: u32) {
+        let members = self.observation().directory.counts().etcd_members;
+        // A large cluster has no nearby checkpoint to rewind to.
+        if members < 2 || self.is_large() || !self.is_map_visible() {
             return;
         }
-        let Some(first) = self.next_turn(before, Turn::Asks) else { return };
-        let led = (0..first.0).rev().map(FactId).find(|id| self.turn(*id) == Some(Turn::Leads));
-        let known =
-            self.watched.is_some_and(|known| known < first && led.is_none_or(|it| it < known));
-        let Some((from, asker)) = self.seen().facts.get(first).map(|it| (it.at, it.actor)) else {
+        let Some(first) = self.find_election_event(before, ElectionEvent::CampaignStarted) else {
             return;
         };
-        if known || !self.may_win(asker) {
+        let last_elected = (0..first.0)
+            .rev()
+            .map(FactId)
+            .find(|id| self.election_event(*id) == Some(ElectionEvent::LeaderElected));
+        let already_shown = self.last_election.is_some_and(|last_shown| {
+            last_shown < first && last_elected.is_none_or(|elected| elected < last_shown)
+        });
+        let Some((started_at, candidate)) =
+            self.observation().facts.get(first).map(|fact| (fact.at, fact.actor))
+        else {
+            return;
+        };
+        if already_shown || !self.can_reach_quorum(candidate) {
             return;
         }
-        self.set_out_to(Goal::Fact(first));
-        (self.playing, self.glide, self.waited) = (true, None, Span::ZERO);
-        self.watched = Some(first);
-        self.votes = Some(Votes { from, watched: Span::ZERO, led: None });
+        self.seek_to(Goal::Fact(first));
+        (self.playing, self.fast_forward, self.pending_time) = (true, None, Span::ZERO);
+        self.last_election = Some(first);
+        self.election =
+            Some(ElectionPlayback { started_at, elapsed: Span::ZERO, since_elected: None });
     }
 
-    /// Real time passed while members vote; `frame`: there is another one to be drawn.
-    pub(super) fn play_votes(&mut self, mut votes: Votes, passed: Span, frame: bool) -> Told {
-        votes.watched += passed;
-        self.waited += passed;
-        let told = Told { moved: frame, ..Told::default() };
-        if let Some(led) = votes.led {
-            votes.led = Some(led + passed);
-            let over = led + passed >= LOOK;
-            self.votes = Some(votes).filter(|_| !over);
-            if over {
-                self.waited = Span::ZERO;
-                self.arrive_since(votes.from);
+    /// Advances by `elapsed` real time. `frame` is true if a new frame is due.
+    pub(super) fn advance_election_playback(
+        &mut self,
+        mut election: ElectionPlayback,
+        elapsed: Span,
+        frame: bool,
+    ) -> PlaybackUpdate {
+        election.elapsed += elapsed;
+        self.pending_time += elapsed;
+        let update = PlaybackUpdate { needs_redraw: frame, ..PlaybackUpdate::default() };
+        if let Some(since_elected) = election.since_elected {
+            election.since_elected = Some(since_elected + elapsed);
+            let is_done = since_elected + elapsed >= LEADER_PAUSE;
+            self.election = Some(election).filter(|_| !is_done);
+            if is_done {
+                self.pending_time = Span::ZERO;
+                self.pause_if_bookmark_passed(election.started_at);
             }
-            return Told { moved: frame || over, ..told };
+            return PlaybackUpdate { needs_redraw: frame || is_done, ..update };
         }
         if !frame {
-            self.votes = Some(votes);
-            return told;
+            self.election = Some(election);
+            return update;
         }
-        let slower = if self.now().since(votes.from) < VOTES { SLOW } else { ROUNDS };
-        let to = self.now() + Span::nanos(self.waited.as_nanos() / slower);
-        self.waited = Span::ZERO;
-        let (before, steps) = (count(self.seen().facts.len()), self.first_bite());
+        let slowdown = if self.now().since(election.started_at) < VOTING_DURATION {
+            VOTING_SLOWDOWN
+        } else {
+            RETRY_SLOWDOWN
+        };
+        let to = self.now() + Span::nanos(self.pending_time.as_nanos() / slowdown);
+        self.pending_time = Span::ZERO;
+        let (before, steps) =
+            (saturating_u32(self.observation().facts.len()), self.first_batch_size());
         let end = self.timeline().end();
         self.timeline_mut().go_on(Goal::Time(to.min(end)), steps);
-        if let Some(leader) = self.next_turn(before, Turn::Leads) {
-            self.set_out_to(Goal::Fact(leader));
-            votes.led = Some(Span::ZERO);
+        if let Some(leader) = self.find_election_event(before, ElectionEvent::LeaderElected) {
+            self.seek_to(Goal::Fact(leader));
+            election.since_elected = Some(Span::ZERO);
         }
-        let waits = votes.led.is_some() || votes.watched < PATIENCE;
-        self.votes = Some(votes).filter(|_| waits);
-        told
+        let continues =
+            election.since_elected.is_some() || election.elapsed < ELECTION_PLAYBACK_TIMEOUT;
+        self.election = Some(election).filter(|_| continues);
+        update
     }
 }

@@ -13,64 +13,65 @@ use crate::texts::Lang;
 use crate::texts::dashboard::general::Say;
 use crate::texts::fold;
 
-use super::open_scenario_state::Stage;
+use super::open_scenario_state::OpenScenario;
 
-/// A place in time.
+/// A position on the timeline.
 #[derive(Clone, Debug, PartialEq)]
-pub(super) enum Place {
-    /// A time.
+pub(super) enum GotoTarget {
     Time(SimTime),
-    /// A number of steps.
     Step(u64),
-    /// The first moment at which something holds.
+    /// The first time at which the predicate is true.
     First(Box<Predicate>),
-    /// The last one.
+    /// The last time at which the predicate is true.
     Last(Box<Predicate>),
 }
 
-/// The place that `words` mean; `chosen` is what "it" is in a condition without an object.
+/// Parses `input`. A condition without an object applies to `selected`.
 ///
-/// Errors: a sentence that says what can be written.
-pub(super) fn place(
-    words: &str,
+/// Errors: a message that describes the accepted syntax.
+pub(super) fn parse_goto_target(
+    input: &str,
     marks: &[Mark],
-    chosen: Option<&Target>,
+    selected: Option<&Target>,
     lang: Lang,
-) -> Result<Place, String> {
-    let words = words.trim();
-    // A bookmark may begin with a word that means something here: `ilk büyüme`.
-    let wanted = fold(words);
+) -> Result<GotoTarget, String> {
+    let input = input.trim();
+    // Match bookmarks first, since a name can start with a keyword: `ilk büyüme`.
+    let query = fold(input);
     let names = |mark: &Mark| [mark.name.as_str(), &mark.alias, mark_name(mark, lang)].map(fold);
-    let is_called = |mark: &&Mark| !wanted.is_empty() && names(mark).contains(&wanted);
-    let named = marks.iter().find(is_called);
+    let has_name = |mark: &&Mark| !query.is_empty() && names(mark).contains(&query);
+    let named = marks.iter().find(has_name);
     if let Some(mark) = named {
-        return Ok(Place::Time(mark.at));
+        return Ok(GotoTarget::Time(mark.at));
     }
-    if let Some(step) = step(words) {
-        return Ok(Place::Step(step));
+    if let Some(step) = parse_step_number(input) {
+        return Ok(GotoTarget::Step(step));
     }
-    // A number alone is what every question about time is answered with: seconds.
-    if let Some(at) = time(words).or_else(|| time(&format!("{words}s"))) {
-        return Ok(Place::Time(at));
+    // A number without a unit means seconds, as in exercise answers.
+    if let Some(at) = parse_time(input).or_else(|| parse_time(&format!("{input}s"))) {
+        return Ok(GotoTarget::Time(at));
     }
-    if let Some((which, rest)) = words.split_once(char::is_whitespace) {
-        match fold(which).as_str() {
+    if let Some((keyword, rest)) = input.split_once(char::is_whitespace) {
+        match fold(keyword).as_str() {
             "ilk" | "first" => {
-                return predicate(rest, chosen, lang).map(|it| Place::First(Box::new(it)));
+                return parse_predicate(rest, selected, lang)
+                    .map(|condition| GotoTarget::First(Box::new(condition)));
             }
             "son" | "last" => {
-                return predicate(rest, chosen, lang).map(|it| Place::Last(Box::new(it)));
+                return parse_predicate(rest, selected, lang)
+                    .map(|condition| GotoTarget::Last(Box::new(condition)));
             }
             _ => {}
         }
     }
-    let marks = if wanted.is_empty() { &[] } else { marks };
-    let begun = marks.iter().find(|mark| names(mark).iter().any(|name| name.starts_with(&wanted)));
-    let found = begun.map(|mark| Place::Time(mark.at));
-    found.ok_or_else(|| Say::NoPlace.fill(lang, &[("words", words)]))
+    let marks = if query.is_empty() { &[] } else { marks };
+    let prefix_match =
+        marks.iter().find(|mark| names(mark).iter().any(|name| name.starts_with(&query)));
+    let found = prefix_match.map(|mark| GotoTarget::Time(mark.at));
+    found.ok_or_else(|| Say::NoPlace.fill(lang, &[("words", input)]))
 }
 
-/// What a mark is called: bookmarks have names of their own, a step is called by what it does.
+/// Returns the name of a bookmark, or the localized action name of a step.
 pub(super) fn mark_name(mark: &Mark, lang: Lang) -> &str {
     match mark.kind {
         MarkKind::Step | MarkKind::Action => name_of(&mark.name, lang),
@@ -78,30 +79,30 @@ pub(super) fn mark_name(mark: &Mark, lang: Lang) -> &str {
     }
 }
 
-/// A number of steps, with a word before it that says so: `adım 4711`, `step 4711`, `#4711`.
-fn step(words: &str) -> Option<u64> {
-    let rest = words.strip_prefix('#').or_else(|| {
-        let (word, rest) = words.split_once(char::is_whitespace)?;
+/// Parses `adım 4711`, `step 4711` or `#4711`.
+fn parse_step_number(input: &str) -> Option<u64> {
+    let rest = input.strip_prefix('#').or_else(|| {
+        let (word, rest) = input.split_once(char::is_whitespace)?;
         ["adim", "step"].contains(&fold(word).as_str()).then_some(rest)
     })?;
-    whole(rest.trim())
+    parse_integer(rest.trim())
 }
 
-/// A whole number, also with its thousands apart as the top line writes it.
-fn whole(words: &str) -> Option<u64> {
-    let groups: Vec<&str> = words.split('.').collect();
+/// Accepts thousands separators, as shown in the top bar.
+fn parse_integer(input: &str) -> Option<u64> {
+    let groups: Vec<&str> = input.split('.').collect();
     let digits = |group: &&str| !group.is_empty() && group.chars().all(|c| c.is_ascii_digit());
     let grouped = groups.iter().skip(1).all(|group| group.len() == 3);
-    let fine = groups.iter().all(digits) && grouped && groups[0].len() <= 3;
+    let is_grouped = groups.iter().all(digits) && grouped && groups[0].len() <= 3;
     let plain = groups.len() == 1 && digits(&groups[0]);
-    if fine || plain { groups.concat().parse().ok() } else { None }
+    if is_grouped || plain { groups.concat().parse().ok() } else { None }
 }
 
-/// A time with its unit: `12,5s`, `12.5 s`, `2m`, `2m30s`, `2dk`, `300ms`, `1h`.
-fn time(words: &str) -> Option<SimTime> {
-    let mut rest = words.trim();
+/// Parses a time with units: `12,5s`, `12.5 s`, `2m`, `2m30s`, `2dk`, `300ms`, `1h`.
+fn parse_time(input: &str) -> Option<SimTime> {
+    let mut rest = input.trim();
     let mut nanos: u64 = 0;
-    let mut any = false;
+    let mut has_value = false;
     while !rest.is_empty() {
         let end = rest.find(|c: char| !c.is_ascii_digit() && c != '.' && c != ',')?;
         let number: &str = &rest[..end];
@@ -119,43 +120,43 @@ fn time(words: &str) -> Option<SimTime> {
             "h" | "sa" => 3_600_000_000_000,
             _ => return None,
         };
-        nanos = nanos.checked_add(scaled(number, unit)?)?;
-        any = true;
+        nanos = nanos.checked_add(parse_scaled_decimal(number, unit)?)?;
+        has_value = true;
         rest = tail[unit_end..].trim_start();
     }
-    any.then(|| SimTime::ZERO + Span::nanos(nanos))
+    has_value.then(|| SimTime::ZERO + Span::nanos(nanos))
 }
 
-/// A decimal number of units, exactly.
-fn scaled(number: &str, unit: u64) -> Option<u64> {
+/// Multiplies a decimal number by `unit` without floating-point rounding.
+fn parse_scaled_decimal(number: &str, unit: u64) -> Option<u64> {
     let number = number.replace(',', ".");
-    let (whole, part) = number.split_once('.').unwrap_or((&number, ""));
-    let whole: u64 = if whole.is_empty() { 0 } else { whole.parse().ok()? };
-    let mut total = whole.checked_mul(unit)?;
-    let mut share = unit;
-    for digit in part.chars() {
-        share /= 10;
-        total = total.checked_add(u64::from(digit.to_digit(10)?).checked_mul(share)?)?;
+    let (integer, fraction) = number.split_once('.').unwrap_or((&number, ""));
+    let integer: u64 = if integer.is_empty() { 0 } else { integer.parse().ok()? };
+    let mut total = integer.checked_mul(unit)?;
+    let mut digit_value = unit;
+    for digit in fraction.chars() {
+        digit_value /= 10;
+        total = total.checked_add(u64::from(digit.to_digit(10)?).checked_mul(digit_value)?)?;
     }
     Some(total)
 }
 
-/// What can be true, in short or in the scenario's words: `Ready=False`, `Ready=Unknown node/n2`,
-/// `NodeNotReady` (an Event's reason), `ready("deployment/web", 3)`.
+/// Parses shorthand or scenario syntax: `Ready=False`, `Ready=Unknown node/n2`, `NodeNotReady` (an Event's
+/// reason), `ready("deployment/web", 3)`.
 ///
-/// Errors: a sentence that says what can be written.
-pub(super) fn predicate(
-    words: &str,
-    chosen: Option<&Target>,
+/// Errors: a message that describes the accepted syntax.
+pub(super) fn parse_predicate(
+    input: &str,
+    selected: Option<&Target>,
     lang: Lang,
 ) -> Result<Predicate, String> {
-    let words = words.trim();
+    let input = input.trim();
     let plain = |word: &str| word.chars().all(|c| c.is_alphanumeric() || c == '-');
-    let text = if words.contains('(') {
-        words.to_owned()
-    } else if let Some((kind, rest)) = words.split_once('=') {
+    let text = if input.contains('(') {
+        input.to_owned()
+    } else if let Some((kind, rest)) = input.split_once('=') {
         let (value, object) = rest.split_once(char::is_whitespace).unwrap_or((rest, ""));
-        let object = match (object.trim(), chosen.and_then(Stage::object_of)) {
+        let object = match (object.trim(), selected.and_then(OpenScenario::object_of)) {
             ("", Some((kind, key))) => fact_sentence::object(kind, key),
             ("", None) => return Err(Say::NoObjectForCondition.text(lang).to_owned()),
             (object, _) => object.to_owned(),
@@ -167,10 +168,10 @@ pub(super) fn predicate(
             _ => return Err(Say::NoValue.text(lang).to_owned()),
         };
         format!("condition(of: \"{object}\", kind: \"{}\", is: {value})", kind.trim())
-    } else if plain(words) {
-        format!("event(reason: \"{words}\")")
+    } else if plain(input) {
+        format!("event(reason: \"{input}\")")
     } else {
-        return Err(Say::NoPredicate.fill(lang, &[("words", words)]));
+        return Err(Say::NoPredicate.fill(lang, &[("words", input)]));
     };
     read_predicate(&text, lang)
 }
@@ -193,37 +194,37 @@ mod tests {
         vec![mark(60, "çökme"), step, mark(108, "fark edildi"), mark(130, "ilk büyüme")]
     }
 
-    fn at(millis: u64) -> Place {
-        Place::Time(SimTime::ZERO + Span::millis(millis))
+    fn time_target(millis: u64) -> GotoTarget {
+        GotoTarget::Time(SimTime::ZERO + Span::millis(millis))
     }
 
     #[test]
-    fn times_steps_and_bookmarks_are_places() {
-        let place = |words: &str| place(words, &marks(), None, Lang::Tr);
-        for (words, wanted) in [
-            ("12,5s", at(12_500)),
-            ("12.5 s", at(12_500)),
-            ("2m30s", at(150_000)),
-            ("2 dk", at(120_000)),
-            ("300ms", at(300)),
-            ("610", at(610_000)),
-            ("4.711", at(4_711)),
-            ("adım 4711", Place::Step(4711)),
-            ("ADIM 4.711", Place::Step(4711)),
-            ("step 4711", Place::Step(4711)),
-            ("#4711", Place::Step(4711)),
-            ("12.5", at(12_500)),
-            ("12,5", at(12_500)),
-            ("cokme", at(60_000)),
-            ("Fark", at(108_000)),
-            ("ilk büyüme", at(130_000)),
-            ("boşaltma", at(90_000)),
-            ("bosal", at(90_000)),
-            ("drain", at(90_000)),
+    fn parses_times_steps_and_bookmarks() {
+        let parse = |input: &str| parse_goto_target(input, &marks(), None, Lang::Tr);
+        for (input, expected) in [
+            ("12,5s", time_target(12_500)),
+            ("12.5 s", time_target(12_500)),
+            ("2m30s", time_target(150_000)),
+            ("2 dk", time_target(120_000)),
+            ("300ms", time_target(300)),
+            ("610", time_target(610_000)),
+            ("4.711", time_target(4_711)),
+            ("adım 4711", GotoTarget::Step(4711)),
+            ("ADIM 4.711", GotoTarget::Step(4711)),
+            ("step 4711", GotoTarget::Step(4711)),
+            ("#4711", GotoTarget::Step(4711)),
+            ("12.5", time_target(12_500)),
+            ("12,5", time_target(12_500)),
+            ("cokme", time_target(60_000)),
+            ("Fark", time_target(108_000)),
+            ("ilk büyüme", time_target(130_000)),
+            ("boşaltma", time_target(90_000)),
+            ("bosal", time_target(90_000)),
+            ("drain", time_target(90_000)),
         ] {
-            assert_eq!(place(words), Ok(wanted), "{words}");
+            assert_eq!(parse(input), Ok(expected), "{input}");
         }
-        for wrong in [
+        for invalid in [
             "",
             "yarın",
             "12x",
@@ -237,23 +238,26 @@ mod tests {
             "m",
             ".",
         ] {
-            assert!(place(wrong).is_err(), "{wrong}");
+            assert!(parse(invalid).is_err(), "{invalid}");
         }
     }
 
     #[test]
-    fn conditions_are_asked_of_what_is_chosen() {
+    fn condition_defaults_to_the_selected_object() {
         let node = Target::Object(Kind::Node, ObjectKey::new("", "n2"));
-        let short = predicate("Ready=False", Some(&node), Lang::Tr).expect("a condition");
-        let long =
-            predicate("condition(of: \"node/n2\", kind: \"Ready\", is: False)", None, Lang::Tr);
+        let short = parse_predicate("Ready=False", Some(&node), Lang::Tr).expect("a condition");
+        let long = parse_predicate(
+            "condition(of: \"node/n2\", kind: \"Ready\", is: False)",
+            None,
+            Lang::Tr,
+        );
         assert!(format!("{short:?}").contains("False"));
-        assert!(long.is_ok() && predicate("Ready=False", None, Lang::Tr).is_err());
-        assert!(predicate("NodeNotReady", None, Lang::Tr).is_ok());
-        assert!(predicate("Ready=zzz node/n2", None, Lang::Tr).is_err());
-        for words in ["ready(", "not(of: \"x\")", "not()", "not(\"not\")", "not(not)"] {
-            assert!(predicate(words, None, Lang::Tr).is_err(), "{words}");
+        assert!(long.is_ok() && parse_predicate("Ready=False", None, Lang::Tr).is_err());
+        assert!(parse_predicate("NodeNotReady", None, Lang::Tr).is_ok());
+        assert!(parse_predicate("Ready=zzz node/n2", None, Lang::Tr).is_err());
+        for input in ["ready(", "not(of: \"x\")", "not()", "not(\"not\")", "not(not)"] {
+            assert!(parse_predicate(input, None, Lang::Tr).is_err(), "{input}");
         }
-        assert!(predicate("böyle bir şey", None, Lang::Tr).is_err());
+        assert!(parse_predicate("böyle bir şey", None, Lang::Tr).is_err());
     }
 }

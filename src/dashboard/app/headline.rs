@@ -1,4 +1,4 @@
-//! Chooses the headline of the frame: that of the view, of the causes, or a text that replaces it.
+//! Selects the headline from the current view, the causes panel, or an override.
 
 use std::sync::Arc;
 
@@ -12,34 +12,34 @@ use crate::texts::dashboard::views::headlines::Frame;
 use super::App;
 
 impl App {
-    /// A text that stands in place of every view's headline, because that would answer what the
-    /// reader is being asked. Each reason is one entry; the first that gives a text wins.
-    fn replacement(&self) -> Option<Headline> {
-        self.unanswered_exercise()
-            .or_else(|| self.exercises.unsought_cause(&self.ui))
-            .or_else(|| self.ui.open_prediction())
+    /// Replaces the view's headline when it would give away an answer. The first override that applies wins.
+    fn headline_override(&self) -> Option<Headline> {
+        self.unanswered_exercise_headline()
+            .or_else(|| self.exercises.hidden_cause_headline(&self.ui))
+            .or_else(|| self.ui.prediction_headline())
     }
 
-    /// While an exercise's questions fill the screen, the headline must not answer one beside them.
-    fn unanswered_exercise(&self) -> Option<Headline> {
-        let stage = self.ui.stage.as_deref()?;
-        let says = self.words().text(Frame::Asks);
-        (stage.asks && stage.focus == Focus::Task).then(|| Headline { says, ..Headline::default() })
+    /// The headline must not reveal an answer while an exercise's questions are shown.
+    fn unanswered_exercise_headline(&self) -> Option<Headline> {
+        let session = self.ui.session.as_deref()?;
+        let text = self.words().text(Frame::Asks);
+        (session.has_open_questions && session.focus == Focus::Task)
+            .then(|| Headline { says: text, ..Headline::default() })
     }
 
-    /// The headline above these panels. A replacement also goes into a picture, which speaks its own.
+    /// Returns the headline for `panels`. An override also replaces the headlines inside their diagrams.
     pub(super) fn headline(&mut self, panels: &mut [Panel]) -> Headline {
-        let Some(text) = self.replacement() else { return self.headline_of_view(panels) };
+        let Some(text) = self.headline_override() else { return self.headline_of_view(panels) };
         for panel in panels.iter_mut().filter(|panel| panel.page.picture().is_some()) {
             let page = Arc::make_mut(&mut panel.page);
             let old = std::mem::replace(&mut page.title, Text::plain(text.says.as_str()));
-            panel.title.0.retain(|piece| piece.role == Role::Title || !old.0.contains(piece));
+            panel.title.0.retain(|span| span.role == Role::Title || !old.0.contains(span));
             if let Some(Block::Picture(picture)) = page.blocks.first_mut() {
                 match picture {
-                    Picture::Cluster(it) => it.head = text.clone(),
-                    Picture::Ballot(it) => it.head = text.clone(),
-                    Picture::Futures(it) => it.head = text.clone(),
-                    Picture::Chart(it) => it.head = text.clone(),
+                    Picture::Cluster(figure) => figure.head = text.clone(),
+                    Picture::Ballot(figure) => figure.head = text.clone(),
+                    Picture::Futures(figure) => figure.head = text.clone(),
+                    Picture::Chart(figure) => figure.head = text.clone(),
                 }
             }
         }
@@ -47,27 +47,27 @@ impl App {
     }
 
     fn headline_of_view(&mut self, panels: &[Panel]) -> Headline {
-        let Some(focus) = self.ui.stage.as_ref().map(|stage| stage.focus) else {
+        let Some(focus) = self.ui.session.as_ref().map(|session| session.focus) else {
             return Headline::default();
         };
         let has_picture = panels.iter().any(|panel| panel.page.picture().is_some());
         let focus = if focus == Focus::Why && !has_picture { Focus::Why } else { Focus::Main };
         let page = self.page(focus);
-        if let Some((_, known)) =
-            self.ui.cache.headline.as_ref().filter(|it| Arc::ptr_eq(&it.0, &page))
+        if let Some((_, cached)) =
+            self.ui.cache.headline.as_ref().filter(|entry| Arc::ptr_eq(&entry.0, &page))
         {
-            return known.clone();
+            return cached.clone();
         }
-        let Some(stage) = self.ui.stage.as_deref() else { return Headline::default() };
-        let scene = self.ui.scene(stage, focus);
-        let mut made = match (focus, &stage.other) {
-            (Focus::Why, _) => headline::of_causes(&scene, &page),
-            (_, Some(_)) => headline::of_page(&page),
-            (_, None) => VIEWS[stage.view].headline(&scene, &page),
+        let Some(session) = self.ui.session.as_deref() else { return Headline::default() };
+        let cx = self.ui.view_context(session, focus);
+        let mut result = match (focus, &session.comparison) {
+            (Focus::Why, _) => headline::for_causes(&cx, &page),
+            (_, Some(_)) => headline::for_page(&page),
+            (_, None) => VIEWS[session.view].headline(&cx, &page),
         };
-        // A view does not know the reader's own keys.
-        made.more = made.more.replace("{key_list}", &self.words().key(Command::List));
-        self.ui.cache.headline = Some((page, made.clone()));
-        made
+        // Views have no access to the user's key bindings.
+        result.more = result.more.replace("{key_list}", &self.words().key(Command::List));
+        self.ui.cache.headline = Some((page, result.clone()));
+        result
     }
 }

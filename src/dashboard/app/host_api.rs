@@ -3,24 +3,24 @@
 use crate::course::LearnerProgress;
 use crate::course::exercise_revision::RevisionStatus;
 use crate::course::lesson_progress::LessonProgress;
-use crate::dashboard::effective_keymap::{Keymap, Words};
+use crate::dashboard::effective_keymap::{Keymap, MessageFormatter};
 use crate::dashboard::page_model::Role;
 use crate::texts::Lang;
 
-use super::build_screen::Cache;
-use super::{App, News};
+use super::build_screen::PageCache;
+use super::{App, GradingUpdate};
 
 impl App {
-    /// Which key does what.
+    /// The current key bindings.
     #[must_use]
     pub fn keys(&self) -> &Keymap {
         &self.ui.keys
     }
 
-    /// The keys are others from now on.
+    /// Replaces the key bindings.
     pub fn set_keys(&mut self, keys: Keymap) {
         self.ui.keys = keys;
-        self.ui.cache = Cache::default();
+        self.ui.cache = PageCache::default();
     }
 
     /// Whether the host serves the timeline.
@@ -29,7 +29,7 @@ impl App {
         self.ui.is_served()
     }
 
-    /// Sets the pace to a multiple of real time, at most to the fastest pace.
+    /// Sets the playback speed to a multiple of real time, capped at the maximum.
     pub fn set_speed(&mut self, factor: u32) {
         self.ui.set_speed(factor);
     }
@@ -39,49 +39,48 @@ impl App {
         self.ui.set_playing(is_playing);
     }
 
-    /// A word for the reader, until the next key.
+    /// Shows a notice until the next key press.
     pub fn tell(&mut self, role: Role, text: impl Into<String>) {
         self.ui.tell(role, text);
     }
 
-    /// A run plays.
+    /// Whether playback is running.
     #[must_use]
     pub fn is_playing(&self) -> bool {
         self.ui.is_playing()
     }
 
-    /// The reader's language and keys, for texts that name a key.
+    /// The user's language and key bindings, for messages that mention a key.
     #[must_use]
-    pub fn words(&self) -> Words<'_> {
+    pub fn words(&self) -> MessageFormatter<'_> {
         self.ui.words()
     }
 
-    /// Opens an exercise; the host is asked to lay out its files and to watch them.
+    /// Opens an exercise and asks the host to create and watch its files.
     ///
-    /// Errors: there is none of this id, or its own file is broken, in words.
+    /// Errors: the exercise does not exist or its definition is invalid.
     pub fn sit(&mut self, id: &str) -> Result<(), String> {
         self.exercises.sit(&mut self.ui, &mut self.kubectl, id)
     }
 
-    /// The revision of the exercise that the learner's folder shows, before its file is judged.
+    /// Sets the exercise revision detected from the learner's folder. Call this before grading.
     #[doc(hidden)]
     pub fn set_revision(&mut self, folder: RevisionStatus) {
         self.exercises.set_revision(folder);
     }
 
-    /// What became of the learner's file; news of an exercise that is no longer open is dropped by
-    /// the host.
-    pub fn news(&mut self, news: News) {
-        self.exercises.news(&mut self.ui, &mut self.kubectl, news);
+    /// Handles a grading update. The host drops updates for an exercise that is no longer open.
+    pub fn news(&mut self, update: GradingUpdate) {
+        self.exercises.news(&mut self.ui, &mut self.kubectl, update);
     }
 
-    /// What a question of the open exercise is called in this file of answers.
+    /// Returns the name that the answer file `file` uses for a question of the open exercise.
     #[must_use]
     pub fn question_in<'a>(&'a self, name: &'a str, file: &str) -> &'a str {
         self.exercises.question_in(name, file)
     }
 
-    /// The progress, for the host to write.
+    /// The exercise progress, for the host to save.
     #[must_use]
     pub fn progress(&self) -> &LearnerProgress {
         self.exercises.progress()
@@ -94,19 +93,19 @@ impl App {
         self.exercises.open_exercise()
     }
 
-    /// Takes in whatever is better in a progress from elsewhere.
+    /// Merges progress from another source, keeping the better records.
     #[doc(hidden)]
-    pub fn take_progress(&mut self, other: &LearnerProgress) {
-        self.exercises.take_progress(&mut self.ui, other);
+    pub fn merge_progress(&mut self, other: &LearnerProgress) {
+        self.exercises.merge_progress(&mut self.ui, other);
     }
 
-    /// Gives the dashboard what earlier sessions stored of the lessons.
+    /// Restores the lesson progress saved by earlier sessions.
     #[doc(hidden)]
     pub fn set_lessons(&mut self, lessons: LessonProgress) {
         self.lessons.set_lessons(lessons);
     }
 
-    /// The progress in the lessons, if it has changed since the last call.
+    /// Returns the lesson progress if it has changed since the last call.
     #[doc(hidden)]
     pub fn unsaved_lessons(&mut self) -> Option<&LessonProgress> {
         self.lessons.unsaved_lessons()
@@ -118,19 +117,19 @@ impl App {
         self.lessons.unsaved_language(&self.ui)
     }
 
-    /// Opens the guided path where the learner stopped, or in the chapter of this id.
+    /// Opens the given chapter, or else the step where the learner left off.
     #[doc(hidden)]
     pub fn resume_course(&mut self, chapter: Option<&str>) {
         self.with_lessons(|lessons, cx| lessons.resume_course(cx, chapter));
     }
 
-    /// Opens a chapter at the first question of its quiz. Looking alone records nothing.
+    /// Opens a chapter at its first quiz question, without recording progress.
     #[doc(hidden)]
     pub fn open_quiz(&mut self, chapter: &str) {
         self.with_lessons(|lessons, cx| lessons.open_quiz(cx, chapter));
     }
 
-    /// The reader waits for a moment that is being played to.
+    /// Whether a seek is in progress.
     #[must_use]
     pub fn is_chasing(&self) -> bool {
         self.lessons.is_chasing(&self.ui)

@@ -1,8 +1,7 @@
 //! Incremental seeking to a time, a fact, a condition or a bookmark.
 //!
-//! A key sets out and takes the first bite at once, which in a small cluster is the whole way;
-//! passing time takes the others. Esc and Space leave a journey wherever it is: the reader stands
-//! where the run stands.
+//! A key press starts a seek and runs the first batch of steps, which in a small cluster completes it. Later
+//! ticks run the remaining batches. Esc and Space cancel the seek and leave the cursor where it is.
 
 use crate::dashboard::page_model::{Role, Target};
 use crate::kernel::{SimTime, Span};
@@ -12,169 +11,171 @@ use crate::texts::dashboard::general::Say;
 use crate::texts::{Lang, fold};
 
 use super::App;
-use super::goto_parser::{self, Place};
-use super::open_scenario_state::{Other, Stage};
-use super::playback_controls::BITE;
-use super::seek_to_fact::{Before, Match};
+use super::goto_parser::{self, GotoTarget};
+use super::open_scenario_state::{ComparisonBase, OpenScenario};
+use super::playback_controls::BATCH_STEPS;
+use super::seek_to_fact::{BackwardSearch, ForwardSearch};
 use super::ui_state::UiState;
 
-/// Steps that a key may take at once in a small cluster: more than lies between two checkpoints of a
-/// run of a million steps, and less than anybody waits for.
-const AT_ONCE: u64 = 10 * BITE;
-/// Up to so many nodes a cluster is small: there so many steps take less than a frame or two.
-const FEW_NODES: usize = 20;
+/// The steps run per key press in a small cluster: more than the checkpoint interval of a million-step run,
+/// but too few for a noticeable delay.
+const FIRST_BATCH_STEPS: u64 = 10 * BATCH_STEPS;
+/// Up to this size, `FIRST_BATCH_STEPS` steps take at most a frame or two.
+const SMALL_CLUSTER_MAX_NODES: usize = 20;
 
-/// What is being gone to.
+/// A seek in progress.
 #[derive(Debug)]
-pub(super) enum Chase {
-    /// A place in time, and what is said there.
-    To(Goal, Option<Said>),
-    /// The next interesting fact, where nothing was played yet.
+pub(super) enum Seek {
+    /// A timeline position, and the message to show on arrival.
+    To(Goal, Option<SeekMessage>),
+    /// The next notable fact in the part of the run that is not simulated yet.
     Fact,
-    /// The next fact that a filter lets through.
-    Match(Box<Match>),
-    /// A fact before this moment.
-    Before(Box<Before>),
-    /// A moment at which something begins to hold.
+    /// The next fact that matches the filter.
+    Match(Box<ForwardSearch>),
+    /// A fact before the cursor.
+    Before(Box<BackwardSearch>),
+    /// A time at which a predicate becomes true.
     Condition(Box<Search>),
-    /// A bookmark that waits for something to be true.
-    Bookmark(Box<Ahead>),
-    /// Another moment to compare with; the reader stays.
+    /// A conditional bookmark.
+    Bookmark(Box<BookmarkSeek>),
+    /// Another time to compare with. The cursor does not move.
     Moment(Box<Scout>, String),
-    /// The answers of many seeds; the reader stays.
+    /// A query across many seeds. The cursor does not move.
     Seeds(Box<RunsBySeed>, String),
 }
 
-/// What is said to the reader.
+/// A notice shown to the user.
 #[derive(Clone, Debug)]
-pub(super) enum Said {
-    /// A sentence that may tell the moment.
+pub(super) enum SeekMessage {
+    /// A message template that may include the current time.
     Key(Role, Say),
-    /// Ready words.
+    /// Preformatted text.
     Text(Role, String),
 }
 
-/// What came of passing time.
+/// The result of a tick.
 #[derive(Clone, Debug, Default)]
-pub(super) struct Told {
-    /// The screen is another.
-    pub(super) moved: bool,
-    /// Something is to be said.
-    pub(super) said: Option<Said>,
-    /// The answers of many seeds, and what they were asked.
+pub(super) struct PlaybackUpdate {
+    pub(super) needs_redraw: bool,
+    pub(super) message: Option<SeekMessage>,
+    /// The per-seed results and their query.
     pub(super) seeds: Option<(Vec<SeedLine>, String)>,
 }
 
-/// What came of a bite.
-pub(super) enum Bite {
-    /// The way goes on.
-    More,
-    /// The way is over.
-    Over(Told),
-    /// Another way follows.
-    Then(Chase),
+/// The result of one batch of steps.
+pub(super) enum SeekProgress {
+    Pending,
+    Done(PlaybackUpdate),
+    /// Continue with another seek.
+    Then(Seek),
 }
 
-impl Bite {
-    pub(super) fn saying(role: Role, say: Say) -> Bite {
-        Bite::over(Some(Said::Key(role, say)))
+impl SeekProgress {
+    pub(super) fn done_with_message(role: Role, key: Say) -> SeekProgress {
+        SeekProgress::done(Some(SeekMessage::Key(role, key)))
     }
 
-    pub(super) fn over(said: Option<Said>) -> Bite {
-        Bite::Over(Told { said, ..Told::default() })
+    pub(super) fn done(message: Option<SeekMessage>) -> SeekProgress {
+        SeekProgress::Done(PlaybackUpdate { message, ..PlaybackUpdate::default() })
     }
 }
 
-/// A bookmark that waits for something to be true.
+/// A search for a conditional bookmark.
 #[derive(Debug)]
-pub(super) struct Ahead {
-    words: String,
-    chosen: Option<Target>,
+pub(super) struct BookmarkSeek {
+    query: String,
+    selected: Option<Target>,
     lang: Lang,
-    home: Moment,
+    origin: Moment,
 }
 
-impl Stage {
-    /// How much a key may do at once.
-    pub(super) fn first_bite(&self) -> u64 {
+impl OpenScenario {
+    /// The number of steps that a key press may run synchronously.
+    pub(super) fn first_batch_size(&self) -> u64 {
         let nodes = self.timeline().run().plan().cluster.nodes.len();
-        if nodes > FEW_NODES { self.bite() } else { AT_ONCE }
+        if nodes > SMALL_CLUSTER_MAX_NODES { self.batch_size() } else { FIRST_BATCH_STEPS }
     }
 
-    /// Sets out, and takes the first bite.
-    pub(super) fn set_out(&mut self, chase: Chase) -> Told {
-        self.left_at = self.now();
-        self.chase = Some(chase);
-        self.go_on(self.first_bite())
+    /// Starts a seek and runs its first batch.
+    pub(super) fn start_seek(&mut self, seek: Seek) -> PlaybackUpdate {
+        self.seek_start = self.now();
+        self.seek = Some(seek);
+        self.continue_seek(self.first_batch_size())
     }
 
-    /// Sets out to a place in time.
-    pub(super) fn set_out_to(&mut self, goal: Goal) {
-        self.set_out(Chase::To(goal, None));
+    pub(super) fn seek_to(&mut self, goal: Goal) {
+        self.start_seek(Seek::To(goal, None));
     }
 
-    /// One bite more.
-    pub(super) fn go_on(&mut self, steps: u64) -> Told {
-        while let Some(mut chase) = self.chase.take() {
-            match self.take_bite(&mut chase, steps) {
-                Bite::More => {
-                    self.chase = Some(chase);
+    /// Runs one more batch.
+    pub(super) fn continue_seek(&mut self, steps: u64) -> PlaybackUpdate {
+        while let Some(mut seek) = self.seek.take() {
+            match self.run_seek_batch(&mut seek, steps) {
+                SeekProgress::Pending => {
+                    self.seek = Some(seek);
                     break;
                 }
-                Bite::Then(next) => self.chase = Some(next),
-                Bite::Over(told) => {
-                    self.arrive();
-                    return Told { moved: true, ..told };
+                SeekProgress::Then(next) => self.seek = Some(next),
+                SeekProgress::Done(update) => {
+                    self.on_seek_finished();
+                    return PlaybackUpdate { needs_redraw: true, ..update };
                 }
             }
         }
-        Told { moved: true, ..Told::default() }
+        PlaybackUpdate { needs_redraw: true, ..PlaybackUpdate::default() }
     }
 
-    fn take_bite(&mut self, chase: &mut Chase, steps: u64) -> Bite {
-        match chase {
-            Chase::To(goal, said) => {
+    fn run_seek_batch(&mut self, seek: &mut Seek, steps: u64) -> SeekProgress {
+        match seek {
+            Seek::To(goal, message) => {
                 if self.timeline_mut().go_on(*goal, steps) {
-                    Bite::over(said.take())
+                    SeekProgress::done(message.take())
                 } else {
-                    Bite::More
+                    SeekProgress::Pending
                 }
             }
-            Chase::Fact => self.bite_to_fact(steps),
-            Chase::Match(one) => self.bite_to_match(one, steps),
-            Chase::Before(one) => self.bite_before(one, steps),
-            Chase::Condition(search) => match self.timeline_mut().search_on(search, steps) {
-                Found::NotYet => Bite::More,
-                Found::At(_) => Bite::saying(Role::Mark, Say::NowAt),
-                Found::Nothing => Bite::saying(Role::Bad, Say::NeverHolds),
+            Seek::Fact => self.advance_to_next_fact(steps),
+            Seek::Match(search) => self.advance_forward_search(search, steps),
+            Seek::Before(search) => self.advance_backward_search(search, steps),
+            Seek::Condition(search) => match self.timeline_mut().search_on(search, steps) {
+                Found::NotYet => SeekProgress::Pending,
+                Found::At(_) => SeekProgress::done_with_message(Role::Mark, Say::NowAt),
+                Found::Nothing => SeekProgress::done_with_message(Role::Bad, Say::NeverHolds),
             },
-            Chase::Bookmark(ahead) => self.bite_to_bookmark(ahead, steps),
-            Chase::Moment(scout, name) => {
-                if !scout.go_on(steps) {
-                    return Bite::More;
+            Seek::Bookmark(search) => self.advance_to_bookmark(search, steps),
+            Seek::Moment(probe, name) => {
+                if !probe.go_on(steps) {
+                    return SeekProgress::Pending;
                 }
-                if let Some(seen) = scout.run().seen() {
-                    let other = Other::Moment(std::mem::take(name), Box::new(seen.clone()));
+                if let Some(observation) = probe.run().seen() {
+                    let other =
+                        ComparisonBase::Moment(std::mem::take(name), Box::new(observation.clone()));
                     self.compare_with(other);
                 }
-                Bite::over(None)
+                SeekProgress::done(None)
             }
-            Chase::Seeds(strip, words) => match strip.go_on(steps) {
-                Ok(None) => Bite::More,
+            Seek::Seeds(runs, query) => match runs.go_on(steps) {
+                Ok(None) => SeekProgress::Pending,
                 Ok(Some(lines)) => {
-                    let seeds = Some((lines, std::mem::take(words)));
-                    Bite::Over(Told { seeds, ..Told::default() })
+                    let seeds = Some((lines, std::mem::take(query)));
+                    SeekProgress::Done(PlaybackUpdate { seeds, ..PlaybackUpdate::default() })
                 }
-                Err(why) => Bite::over(Some(Said::Text(Role::Bad, why.to_string()))),
+                Err(error) => {
+                    SeekProgress::done(Some(SeekMessage::Text(Role::Bad, error.to_string())))
+                }
             },
         }
     }
 
-    fn bite_to_bookmark(&mut self, ahead: &Ahead, steps: u64) -> Bite {
+    fn advance_to_bookmark(&mut self, search: &BookmarkSeek, steps: u64) -> SeekProgress {
         if !self.is_large() {
-            // A small cluster is played ahead to its end; that is known then, and nobody moves.
+            // Simulate a small cluster to its end without moving the cursor.
             let more = self.timeline_mut().explore(steps);
-            return if more { Bite::More } else { self.named(ahead, true).unwrap_or(Bite::More) };
+            return if more {
+                SeekProgress::Pending
+            } else {
+                self.resolve_bookmark(search, true).unwrap_or(SeekProgress::Pending)
+            };
         }
         for _ in 0..steps {
             let timeline = self.timeline_mut();
@@ -187,82 +188,94 @@ impl Stage {
             if timeline.run().bookmarks().len() == reached && !ended {
                 continue;
             }
-            if let Some(bite) = self.named(ahead, ended) {
-                return bite;
+            if let Some(progress) = self.resolve_bookmark(search, ended) {
+                return progress;
             }
         }
-        Bite::More
+        SeekProgress::Pending
     }
 
-    /// The way to the bookmark; none when it may still come.
-    fn named(&self, ahead: &Ahead, ended: bool) -> Option<Bite> {
+    /// Returns the seek to the bookmark, or `None` if the run may still reach it.
+    fn resolve_bookmark(&self, search: &BookmarkSeek, ended: bool) -> Option<SeekProgress> {
         let marks = self.marks();
-        let place = goto_parser::place(&ahead.words, &marks, ahead.chosen.as_ref(), ahead.lang);
-        match place {
-            Ok(place) if ended || !self.awaits(&ahead.words, &marks, false) => {
-                Some(Bite::Then(self.way_to(place)))
+        let target = goto_parser::parse_goto_target(
+            &search.query,
+            &marks,
+            search.selected.as_ref(),
+            search.lang,
+        );
+        match target {
+            Ok(target)
+                if ended || !self.may_match_pending_bookmark(&search.query, &marks, false) =>
+            {
+                Some(SeekProgress::Then(self.seek_for_target(target)))
             }
-            Err(why) if ended => {
-                let said = Some(Said::Text(Role::Bad, why));
-                Some(Bite::Then(Chase::To(Goal::Back(ahead.home), said)))
+            Err(error) if ended => {
+                let message = Some(SeekMessage::Text(Role::Bad, error));
+                Some(SeekProgress::Then(Seek::To(Goal::Back(search.origin), message)))
             }
             Ok(_) | Err(_) => None,
         }
     }
 
-    /// Whether the words may be the name of a bookmark that was not reached yet: its whole name,
-    /// or how it begins where they mean nothing else.
-    fn awaits(&self, words: &str, marks: &[Mark], senseless: bool) -> bool {
-        let wanted = fold(words.trim());
+    /// Whether `query` names a bookmark that was not reached yet. `allow_prefix` is set if the query has no
+    /// other meaning.
+    fn may_match_pending_bookmark(&self, query: &str, marks: &[Mark], allow_prefix: bool) -> bool {
+        let folded = fold(query.trim());
         let timeline = self.timeline();
-        let known =
-            marks.iter().any(|mark| fold(&mark.name) == wanted || fold(&mark.alias) == wanted);
+        let is_reached =
+            marks.iter().any(|mark| fold(&mark.name) == folded || fold(&mark.alias) == folded);
         let reached = timeline.known().bookmarks();
         let names = timeline.known().plan().bookmarks.iter().enumerate();
-        let mut ahead = names.filter(|(number, _)| !reached.contains_key(number));
-        let named = ahead.any(|(_, bookmark)| {
+        let mut pending = names.filter(|(number, _)| !reached.contains_key(number));
+        let matches = pending.any(|(_, bookmark)| {
             let names = [fold(&bookmark.name.value), fold(&bookmark.alias)];
-            names
-                .iter()
-                .any(|name| *name == wanted && !known || senseless && name.starts_with(&wanted))
+            names.iter().any(|name| {
+                *name == folded && !is_reached || allow_prefix && name.starts_with(&folded)
+            })
         });
-        named && !wanted.is_empty() && !timeline.is_explored()
+        matches && !folded.is_empty() && !timeline.is_explored()
     }
 
-    fn way_to(&self, place: Place) -> Chase {
-        let said = Some(Said::Key(Role::Mark, Say::NowAt));
+    fn seek_for_target(&self, target: GotoTarget) -> Seek {
+        let message = Some(SeekMessage::Key(Role::Mark, Say::NowAt));
         let timeline = self.timeline();
-        match place {
-            Place::Time(at) => Chase::To(Goal::Time(at), said.filter(|_| self.knows(at))),
-            Place::Step(step) => Chase::To(Goal::Step(step), said),
-            Place::First(it) => Chase::Condition(Box::new(timeline.begin_search(&it, true))),
-            Place::Last(it) => Chase::Condition(Box::new(timeline.begin_search(&it, false))),
+        match target {
+            GotoTarget::Time(at) => {
+                Seek::To(Goal::Time(at), message.filter(|_| self.is_simulated(at)))
+            }
+            GotoTarget::Step(step) => Seek::To(Goal::Step(step), message),
+            GotoTarget::First(predicate) => {
+                Seek::Condition(Box::new(timeline.begin_search(&predicate, true)))
+            }
+            GotoTarget::Last(predicate) => {
+                Seek::Condition(Box::new(timeline.begin_search(&predicate, false)))
+            }
         }
     }
 
-    /// What was seen up to the furthest moment that was played.
-    pub(super) fn known_seen(&self) -> &Observation {
+    /// The observation up to the furthest simulated time.
+    pub(super) fn frontier_observation(&self) -> &Observation {
         self.timeline().known().seen().expect("the dashboard observes its runs")
     }
 
-    /// The other branch that is compared with goes on to where the reader stands; true when it is
-    /// there.
-    pub(super) fn follow(&mut self, steps: u64) -> bool {
-        let Some((number, now)) = self.lags() else {
+    /// Moves the compared branch toward the cursor. Returns true once it has caught up.
+    pub(super) fn advance_compared_branch(&mut self, steps: u64) -> bool {
+        let Some((number, now)) = self.lagging_branch() else {
             self.following = None;
             return true;
         };
         self.following = Some((number, now));
-        let there = self.branches[number].timeline.go_on(Goal::Time(now), steps);
-        if there {
+        let arrived = self.branches[number].timeline.go_on(Goal::Time(now), steps);
+        if arrived {
             self.following = None;
         }
-        there
+        arrived
     }
 
-    /// The branch that must follow, and to what moment.
-    pub(super) fn lags(&self) -> Option<(usize, SimTime)> {
-        let Some(Other::Branch(number)) = self.other else { return None };
+    /// Returns the branch that has to catch up, and its target time.
+    pub(super) fn lagging_branch(&self) -> Option<(usize, SimTime)> {
+        let Some(ComparisonBase::Branch(number)) = self.comparison else { return None };
         let at = self.branches.get(number)?.timeline.cursor().at;
         let now = self.now();
         (at != now || self.following == Some((number, now))).then_some((number, now))
@@ -270,105 +283,105 @@ impl Stage {
 }
 
 impl UiState {
-    /// A search for words of the command line is finished: whoever begins there wants to know when
-    /// there is no such moment.
+    /// Runs a search given on the command line to completion, so that a failure can be reported at startup.
     ///
-    /// Errors: there is none.
+    /// Errors: no time matches.
     pub(super) fn finish_search(&mut self) -> Result<(), String> {
-        while let Some(stage) = self.stage.as_mut().filter(|stage| stage.is_searching()) {
-            let told = stage.tick(Span::ZERO);
-            self.hear_or_fail(told)?;
+        while let Some(session) = self.session.as_mut().filter(|session| session.is_searching()) {
+            let update = session.tick(Span::ZERO);
+            self.try_apply_update(update)?;
         }
         Ok(())
     }
 
-    /// Errors: what was told is bad.
-    fn hear_or_fail(&mut self, told: Told) -> Result<(), String> {
-        match &told.said {
-            Some(said @ (Said::Key(Role::Bad, _) | Said::Text(Role::Bad, _))) => {
-                Err(self.words_of(said).1)
+    /// Errors: the update carries an error message.
+    fn try_apply_update(&mut self, update: PlaybackUpdate) -> Result<(), String> {
+        match &update.message {
+            Some(message @ (SeekMessage::Key(Role::Bad, _) | SeekMessage::Text(Role::Bad, _))) => {
+                Err(self.format_seek_message(message).1)
             }
             Some(_) | None => {
-                self.hear(told);
+                self.apply_update(update);
                 Ok(())
             }
         }
     }
 
-    fn words_of(&self, said: &Said) -> (Role, String) {
-        match said {
-            Said::Text(role, text) => (*role, text.clone()),
-            Said::Key(role, say) => {
-                let at = self.now_words();
-                (*role, self.words().fill(*say, &[("at", at)]))
+    fn format_seek_message(&self, message: &SeekMessage) -> (Role, String) {
+        match message {
+            SeekMessage::Text(role, text) => (*role, text.clone()),
+            SeekMessage::Key(role, key) => {
+                let at = self.format_current_time();
+                (*role, self.words().fill(*key, &[("at", at)]))
             }
         }
     }
 
-    /// What came of a way, for the reader; true when the screen is another.
-    pub(super) fn hear(&mut self, told: Told) -> bool {
-        if let Some(said) = &told.said {
-            let (role, text) = self.words_of(said);
+    /// Shows the update's message and seed results. Returns true if the screen changed.
+    pub(super) fn apply_update(&mut self, update: PlaybackUpdate) -> bool {
+        if let Some(message) = &update.message {
+            let (role, text) = self.format_seek_message(message);
             self.tell(role, text);
         }
-        if let Some((lines, words)) = told.seeds {
-            self.show_seeds(&lines, &words);
+        if let Some((lines, query)) = update.seeds {
+            self.show_seed_results(&lines, &query);
         }
-        told.moved || told.said.is_some()
+        update.needs_redraw || update.message.is_some()
     }
 
-    /// Whoever asks something else while the seeds are asked gives them up.
-    pub(super) fn leave_seeds(&mut self) {
-        let asks = |stage: &&mut Box<Stage>| matches!(stage.chase, Some(Chase::Seeds(..)));
-        if self.overlay.is_some() && self.stage.as_mut().filter(asks).is_some() {
-            self.leave_way();
+    /// Cancels a running seed query when another prompt opens.
+    pub(super) fn cancel_seed_query(&mut self) {
+        let is_seed_query =
+            |session: &&mut Box<OpenScenario>| matches!(session.seek, Some(Seek::Seeds(..)));
+        if self.overlay.is_some() && self.session.as_mut().filter(is_seed_query).is_some() {
+            self.stop_playback();
         }
     }
 
-    /// Stops what plays or is on its way; false when nothing is.
-    pub(super) fn leave_way(&mut self) -> bool {
-        let Some(stage) = &mut self.stage else { return false };
-        let (played, chased) = (stage.playing, stage.chase.is_some());
-        let votes = stage.votes.is_some();
-        stage.stop();
-        // Who stops at an election wants to look at it.
-        stage.moves.stepped = votes;
-        if chased {
-            let (role, text) = self.words_of(&Said::Key(Role::Warning, Say::StoppedHere));
+    /// Stops playback or seeking. Returns false if neither was active.
+    pub(super) fn stop_playback(&mut self) -> bool {
+        let Some(session) = &mut self.session else { return false };
+        let (was_playing, was_seeking) = (session.playing, session.seek.is_some());
+        let in_election = session.election.is_some();
+        session.stop();
+        // Keep the election on screen if the user pauses during it.
+        session.animation.stepped = in_election;
+        if was_seeking {
+            let (role, text) =
+                self.format_seek_message(&SeekMessage::Key(Role::Warning, Say::StoppedHere));
             self.tell(role, text);
         }
-        played || chased
+        was_playing || was_seeking
     }
 
-    /// Plays, or stops.
-    pub(super) fn play(&mut self) {
-        if !self.leave_way()
-            && let Some(stage) = &mut self.stage
+    pub(super) fn toggle_playback(&mut self) {
+        if !self.stop_playback()
+            && let Some(session) = &mut self.session
         {
-            stage.play();
-            self.look_at_run();
+            session.play();
+            self.focus_run_if_narrow();
         }
     }
 }
 
 impl App {
-    /// Goes where a person's words lead.
+    /// Seeks to the position that the user typed.
     ///
-    /// Errors: a sentence about what is wrong with the words.
-    pub(super) fn go_to_words(&mut self, words: &str) -> Result<(), String> {
+    /// Errors: a message that explains why the query is invalid.
+    pub(super) fn go_to_query(&mut self, query: &str) -> Result<(), String> {
         let lang = self.ui.look.lang;
-        let chosen = self.chosen();
-        let Some(stage) = &mut self.ui.stage else { return Ok(()) };
-        let marks = stage.marks();
-        let place = goto_parser::place(words, &marks, chosen.as_ref(), lang);
-        let chase = if stage.awaits(words, &marks, place.is_err()) {
-            let (words, home) = (words.to_owned(), stage.timeline().cursor());
-            Chase::Bookmark(Box::new(Ahead { words, chosen, lang, home }))
+        let selected = self.selected_target();
+        let Some(session) = &mut self.ui.session else { return Ok(()) };
+        let marks = session.marks();
+        let target = goto_parser::parse_goto_target(query, &marks, selected.as_ref(), lang);
+        let seek = if session.may_match_pending_bookmark(query, &marks, target.is_err()) {
+            let (query, origin) = (query.to_owned(), session.timeline().cursor());
+            Seek::Bookmark(Box::new(BookmarkSeek { query, selected, lang, origin }))
         } else {
-            stage.way_to(place?)
+            session.seek_for_target(target?)
         };
-        stage.stop();
-        let told = stage.set_out(chase);
-        self.ui.hear_or_fail(told)
+        session.stop();
+        let update = session.start_seek(seek);
+        self.ui.try_apply_update(update)
     }
 }

@@ -1,7 +1,7 @@
 //! Routes key presses and command lines to the lesson, the prompt, the exercise or the panels.
 
 use crate::dashboard::default_key_bindings::Command;
-use crate::dashboard::key_press::{Key, Press};
+use crate::dashboard::key_press::{Key, KeyPress};
 use crate::dashboard::page_model::Role;
 use crate::dashboard::screen_model::console_rows;
 use crate::kernel::Span;
@@ -9,11 +9,11 @@ use crate::texts::dashboard::general::Say;
 
 use super::kubectl_prompt::PromptRequest;
 use super::lessons::{KeyOutcome, Lessons};
-use super::prompt_overlay::{Ask, Overlay};
+use super::prompt_overlay::{PromptKind, PromptOverlay};
 use super::{App, Effect};
 
-/// What the arrows do before an audience: they are all that is needed.
-const fn arrows(press: Press) -> Option<Command> {
+/// In projector mode the arrow keys alone are enough to present a run.
+const fn projector_arrow_command(press: KeyPress) -> Option<Command> {
     match press.key {
         Key::Right => Some(Command::NextFact),
         Key::Left => Some(Command::PreviousFact),
@@ -33,85 +33,91 @@ const fn arrows(press: Press) -> Option<Command> {
 }
 
 impl App {
-    /// A key was pressed.
-    pub fn press(&mut self, press: Press) {
+    /// Handles a key press.
+    pub fn press(&mut self, press: KeyPress) {
         self.ui.notice = None;
-        if press.typed().is_some_and(|letter| letter != ' ') {
-            self.kubectl.uncover_prompt(&mut self.ui);
+        if press.typed().is_some_and(|ch| ch != ' ') {
+            self.kubectl.dismiss_text_overlay(&mut self.ui);
         }
-        match self.with_lessons(|lessons, cx| lessons.press_on_path(cx, press)) {
+        match self.with_lessons(|lessons, cx| lessons.handle_guided_key(cx, press)) {
             KeyOutcome::Handled => {}
             KeyOutcome::Entered(line) => self.run_lesson_command(&line),
             KeyOutcome::Ignored if self.kubectl.is_in_kubectl(&self.ui) => {
-                self.press_in_kubectl(press)
+                self.handle_kubectl_key(press)
             }
-            KeyOutcome::Ignored => self.press_in_panels(press),
+            KeyOutcome::Ignored => self.handle_panel_key(press),
         }
         self.poll_kubectl();
-        self.with_lessons(Lessons::follow_path);
+        self.with_lessons(Lessons::update_guided_path);
     }
 
-    fn press_in_panels(&mut self, press: Press) {
+    fn handle_panel_key(&mut self, press: KeyPress) {
         if press.ctrl && press.key == Key::Letter('c') {
             self.ui.effects.push(Effect::Quit);
             return;
         }
         if self.ui.overlay.is_some() {
-            self.press_in_overlay(press);
+            self.handle_overlay_key(press);
             return;
         }
-        if self.exercises.is_in_task(&self.ui) && matches!(press.key, Key::PageUp | Key::PageDown) {
-            return self.turn_task(press.key == Key::PageDown);
+        if self.exercises.is_task_focused(&self.ui)
+            && matches!(press.key, Key::PageUp | Key::PageDown)
+        {
+            return self.scroll_task_page(press.key == Key::PageDown);
         }
         let command = self.ui.keys.command_of(press);
-        let command =
-            if self.ui.look.projector.is_some() { arrows(press).or(command) } else { command };
+        let command = if self.ui.look.projector.is_some() {
+            projector_arrow_command(press).or(command)
+        } else {
+            command
+        };
         let closes = [Some(Command::Out), Some(Command::Lessons), Some(Command::In)];
-        if let Some(stage) = self.ui.stage.as_mut().filter(|_| !closes.contains(&command)) {
-            stage.leaving = false;
-            stage.warned = false;
+        if let Some(session) = self.ui.session.as_mut().filter(|_| !closes.contains(&command)) {
+            session.leaving = false;
+            session.warned = false;
         }
         match command {
             Some(command) => self.command(command),
             None => self.tell(Role::Unknown, self.words().text(Say::UnknownKey)),
         }
-        self.tell_where_it_stands();
+        self.on_playback_paused();
     }
 
-    /// Text was pasted: it goes into the open line, or nowhere.
+    /// Inserts pasted text into the open input line, if there is one.
     pub fn paste(&mut self, text: &str) {
-        self.kubectl.uncover_prompt(&mut self.ui);
+        self.kubectl.dismiss_text_overlay(&mut self.ui);
         if self.kubectl.is_in_kubectl(&self.ui) {
             return self.kubectl.paste_in_kubectl(text);
         }
-        for letter in text.chars().filter(|letter| !letter.is_control()) {
+        for ch in text.chars().filter(|ch| !ch.is_control()) {
             if self.ui.overlay.is_some() {
-                self.press_in_overlay(Press::letter(letter));
+                self.handle_overlay_key(KeyPress::letter(ch));
             }
         }
     }
 
-    /// A key that writes no time leaves the question and does what it always does; false where it
-    /// belongs to the question.
-    pub(super) fn passes_bet(&mut self, press: Press) -> bool {
-        let asks =
-            |overlay: &Overlay| matches!(overlay.ask, Ask::Bet(_)) && overlay.typed.is_empty();
-        let writes = press.typed().is_some_and(|letter| letter.is_ascii_digit());
-        let leaves = matches!(press.key, Key::Esc | Key::Backspace);
-        if writes || leaves || !self.ui.overlay.as_ref().is_some_and(asks) {
+    /// A key that cannot start a duration closes the prompt and gets its normal handling. Returns false if
+    /// the prompt should handle the key.
+    pub(super) fn dismiss_prediction_on_key(&mut self, press: KeyPress) -> bool {
+        let is_empty_prompt = |overlay: &PromptOverlay| {
+            matches!(overlay.kind, PromptKind::Prediction(_)) && overlay.typed.is_empty()
+        };
+        let is_digit = press.typed().is_some_and(|ch| ch.is_ascii_digit());
+        let is_cancel = matches!(press.key, Key::Esc | Key::Backspace);
+        if is_digit || is_cancel || !self.ui.overlay.as_ref().is_some_and(is_empty_prompt) {
             return false;
         }
         self.ui.overlay = None;
-        // An empty answer is none: the run goes on.
+        // An empty answer skips the prediction and resumes playback.
         if press.key == Key::Enter {
-            self.ui.play()
+            self.ui.toggle_playback()
         } else {
             self.press(press)
         }
         true
     }
 
-    fn press_in_kubectl(&mut self, press: Press) {
+    fn handle_kubectl_key(&mut self, press: KeyPress) {
         let height = self.output_rows();
         match self.kubectl.handle_key(&mut self.ui, press, height) {
             Some(PromptRequest::Command(command)) => self.command(command),
@@ -121,35 +127,35 @@ impl App {
     }
 
     fn run_lesson_command(&mut self, line: &str) {
-        // A command sees the step's moment, however early it was entered.
+        // Finish seeking first, so that the command always runs at the step's time.
         while self.is_chasing() {
             self.tick(Span::ZERO);
         }
         if self.lessons.run_line(&mut self.ui, &mut self.kubectl, line) {
-            self.press_in_kubectl(Press::of(Key::Enter));
+            self.handle_kubectl_key(KeyPress::of(Key::Enter));
         }
     }
 
-    /// Starts a command line, with or without the word `kubectl`, in place of a running one.
+    /// Runs a command line, stopping any running command. The `kubectl` prefix is optional.
     pub(super) fn run_kubectl(&mut self, line: &str) {
         let line = self.kubectl.accept_line(line);
-        if !self.exercises.incident_line(&mut self.ui, &mut self.kubectl, line)
+        if !self.exercises.run_incident_builtin(&mut self.ui, &mut self.kubectl, line)
             && self.kubectl.start_command(line)
         {
             self.poll_kubectl();
         }
     }
 
-    /// Hands kubectl the files that an effect asked for, each with its name, or why there are none.
+    /// Passes the files requested by an effect to kubectl as `(name, contents)` pairs, or the read error.
     pub fn provide(&mut self, files: Result<Vec<(String, Vec<u8>)>, String>) {
         self.kubectl.provide_files(files);
         self.poll_kubectl();
     }
 
-    /// Lets the running command go on at the cursor. True when the screen changed.
+    /// Polls the running command at the cursor's time. Returns true if the screen changed.
     pub(super) fn poll_kubectl(&mut self) -> bool {
         let has_changed = self.kubectl.poll_command(&mut self.ui);
-        self.exercises.tend_incident(&mut self.ui, &self.kubectl);
+        self.exercises.update_incident(&mut self.ui, &self.kubectl);
         has_changed
     }
 

@@ -1,7 +1,7 @@
 //! The key bar: the currently available keys, most important first.
 
 use crate::dashboard::default_key_bindings::{BINDINGS, Command, binding_of};
-use crate::dashboard::screen_model::{Focus, Hint};
+use crate::dashboard::screen_model::{Focus, KeyHint};
 use crate::texts::dashboard::command_labels;
 use crate::texts::dashboard::general::Say;
 use crate::texts::dashboard::guided_path::Path;
@@ -12,62 +12,71 @@ use super::App;
 use super::ui_state::UiState;
 
 impl UiState {
-    /// A key that nobody can give away, and its word.
-    pub(super) fn fixed(&self, key: &str, word: impl TextKey) -> Hint {
-        let signs = if self.look.ascii && key == "↑↓" { "^v" } else { key };
-        let word = word.text(self.look.lang).to_owned();
-        Hint { key: signs.to_owned(), said: key.to_owned(), word }
+    /// A hint for a key that cannot be rebound.
+    pub(super) fn fixed_hint(&self, key: &str, label: impl TextKey) -> KeyHint {
+        let symbols = if self.look.ascii && key == "↑↓" { "^v" } else { key };
+        let label = label.text(self.look.lang).to_owned();
+        KeyHint { key: symbols.to_owned(), said: key.to_owned(), word: label }
     }
 
-    /// A command's keys with `word`, or with its default label; `None` without a key or a label.
-    pub(super) fn key_hint(&self, command: Command, word: Option<Pair>) -> Option<Hint> {
-        let word = if command == Command::Play && self.is_playing() {
+    /// A command's keys with `label`, or with its default label; `None` without a key or a label.
+    pub(super) fn key_hint(&self, command: Command, label: Option<Pair>) -> Option<KeyHint> {
+        let label = if command == Command::Play && self.is_playing() {
             Some(command_labels::PAUSE_BAR)
         } else {
-            word
+            label
         };
-        let word = word.or(binding_of(command)?.bar)?;
-        let word = word.template(self.look.lang).to_owned();
-        let shown = |ascii: bool| self.keys.on_bar(command, ascii);
-        Some(Hint { key: shown(self.look.ascii)?, said: shown(true)?, word })
+        let label = label.or(binding_of(command)?.bar)?;
+        let label = label.template(self.look.lang).to_owned();
+        let key_label = |ascii: bool| self.keys.on_bar(command, ascii);
+        Some(KeyHint { key: key_label(self.look.ascii)?, said: key_label(true)?, word: label })
     }
 }
 
 impl App {
-    /// The keys that matter, the most important first. A running server is shown before them,
-    /// since every layout has this line.
-    pub(super) fn bar(&self) -> Vec<Hint> {
+    /// The available keys, most important first. The status of a running server precedes them, because every
+    /// layout has this line.
+    pub(super) fn key_hints(&self) -> Vec<KeyHint> {
         self.lessons
-            .path_bar(&self.ui, &self.kubectl, &self.exercises, || self.usual_bar())
-            .unwrap_or_else(|| self.usual_bar())
+            .guided_key_hints(&self.ui, &self.kubectl, &self.exercises, || self.default_key_hints())
+            .unwrap_or_else(|| self.default_key_hints())
     }
 
-    /// The keys off the guided path.
-    pub(super) fn usual_bar(&self) -> Vec<Hint> {
+    /// The key hints outside the guided path.
+    pub(super) fn default_key_hints(&self) -> Vec<KeyHint> {
         if self.kubectl.is_in_kubectl(&self.ui) {
-            return self.kubectl.kubectl_bar(&self.ui);
+            return self.kubectl.kubectl_key_hints(&self.ui);
         }
-        let sign = |word| Hint { key: "●".to_owned(), said: String::new(), word };
-        self.serving_words().map(sign).into_iter().chain(self.panel_bar()).collect()
+        let status_hint =
+            |label| KeyHint { key: "●".to_owned(), said: String::new(), word: label };
+        self.server_status_text()
+            .map(status_hint)
+            .into_iter()
+            .chain(self.panel_key_hints())
+            .collect()
     }
 
-    fn panel_bar(&self) -> Vec<Hint> {
-        if self.ui.look.projector.is_some() && self.ui.overlay.is_none() && self.ui.stage.is_some()
+    fn panel_key_hints(&self) -> Vec<KeyHint> {
+        if self.ui.look.projector.is_some()
+            && self.ui.overlay.is_none()
+            && self.ui.session.is_some()
         {
-            return self.projector_bar();
+            return self.projector_key_hints();
         }
-        if self.ui.overlay.is_none() && self.exercises.is_in_task(&self.ui) {
-            return self.exercises.task_bar(&self.ui, |command, label| self.key_of(command, label));
+        if self.ui.overlay.is_none() && self.exercises.is_task_focused(&self.ui) {
+            return self
+                .exercises
+                .task_key_hints(&self.ui, |command, label| self.command_hint(command, label));
         }
         if let Some(overlay) = &self.ui.overlay {
-            let take = if overlay.items.is_empty() { Say::BarDone } else { Say::BarTake };
-            let mut keys = vec![("Enter", take), ("Esc", Say::BarBack)];
-            if overlay.ask.is_text() {
+            let confirm = if overlay.items.is_empty() { Say::BarDone } else { Say::BarTake };
+            let mut keys = vec![("Enter", confirm), ("Esc", Say::BarBack)];
+            if overlay.kind.is_text() {
                 keys = vec![("↑↓", Say::BarRead), ("Esc", Say::BarClose)];
             } else if !overlay.items.is_empty() {
                 keys.insert(0, ("↑↓", Say::BarChoose));
             }
-            return keys.into_iter().map(|(key, word)| self.ui.fixed(key, word)).collect();
+            return keys.into_iter().map(|(key, label)| self.ui.fixed_hint(key, label)).collect();
         }
         let home = [
             Command::In,
@@ -78,14 +87,20 @@ impl App {
             Command::Help,
             Command::Quit,
         ];
-        match &self.ui.stage {
+        match &self.ui.session {
             None => {
-                let other = |it| (it == Command::Language).then_some(Path::OtherLanguage.pair());
-                let rest = home.into_iter().filter_map(|it| self.key_of(it, other(it)));
-                std::iter::once(self.ui.fixed("↑↓", Say::BarChoose)).chain(rest).collect()
+                let other =
+                    |command| (command == Command::Language).then_some(Path::OtherLanguage.pair());
+                let rest = home
+                    .into_iter()
+                    .filter_map(|command| self.command_hint(command, other(command)));
+                std::iter::once(self.ui.fixed_hint("↑↓", Say::BarChoose)).chain(rest).collect()
             }
-            Some(stage) if stage.focus == Focus::Main && stage.outcome().is_some() => {
-                let own = [
+            Some(session)
+                if session.focus == Focus::Main
+                    && session.outcome_comparison_branch().is_some() =>
+            {
+                let entries = [
                     (Command::In, Some(Fate::Fields.pair())),
                     (Command::Forward, Some(Fate::Together.pair())),
                     (Command::Branches, Some(Fate::Branches.pair())),
@@ -94,64 +109,74 @@ impl App {
                     (Command::Panel, None),
                     (Command::Quit, None),
                 ];
-                own.into_iter().filter_map(|(key, word)| self.key_of(key, word)).collect()
+                entries
+                    .into_iter()
+                    .filter_map(|(key, label)| self.command_hint(key, label))
+                    .collect()
             }
-            Some(stage) if stage.focus == Focus::Lesson => {
+            Some(session) if session.focus == Focus::Lesson => {
                 let first = [Command::Play, Command::Panel];
-                let rest = BINDINGS.iter().map(|row| row.command).filter(|it| !first.contains(it));
-                let all = first.into_iter().chain(rest).filter_map(|it| self.key_of(it, None));
-                let mut all: Vec<Hint> = all.collect();
-                all.insert(all.len().min(1), self.ui.fixed("↑↓", Say::BarRead));
-                all
+                let rest = BINDINGS
+                    .iter()
+                    .map(|row| row.command)
+                    .filter(|command| !first.contains(command));
+                let hints = first
+                    .into_iter()
+                    .chain(rest)
+                    .filter_map(|command| self.command_hint(command, None));
+                let mut hints: Vec<KeyHint> = hints.collect();
+                hints.insert(hints.len().min(1), self.ui.fixed_hint("↑↓", Say::BarRead));
+                hints
             }
-            Some(stage) => {
-                let mut all: Vec<Command> = BINDINGS.iter().map(|row| row.command).collect();
-                // The way to the lesson is on every bar, however narrow.
+            Some(session) => {
+                let mut commands: Vec<Command> = BINDINGS.iter().map(|row| row.command).collect();
+                // Put the lesson key early, so that it fits even on a narrow bar.
                 if self.next_panel() == Some(Focus::Lesson) {
-                    all.retain(|command| *command != Command::Panel);
-                    let why = all.iter().position(|command| *command == Command::Why);
-                    all.insert(why.map_or(0, |why| why + 1), Command::Panel);
+                    commands.retain(|command| *command != Command::Panel);
+                    let why = commands.iter().position(|command| *command == Command::Why);
+                    commands.insert(why.map_or(0, |why| why + 1), Command::Panel);
                 }
-                let all = all.into_iter();
-                // Whoever opened something is told first how to get out of it.
-                let opened = stage.has_opened();
+                let commands = commands.into_iter();
+                // If a page is open, list the key that closes it first.
+                let opened = session.has_open_detail();
                 let home = self.exercises.is_open().then_some(command_labels::TASK_PANEL_BAR);
-                let word = home.filter(|_| !opened && stage.focus == Focus::Main);
-                let first = (opened || word.is_some()).then_some((Command::Out, word));
-                let rest = all.filter(|command| first.is_none() || *command != Command::Out);
+                let label = home.filter(|_| !opened && session.focus == Focus::Main);
+                let first = (opened || label.is_some()).then_some((Command::Out, label));
+                let rest = commands.filter(|command| first.is_none() || *command != Command::Out);
                 let rest = rest.map(|command| (command, None));
-                let all = first.into_iter().chain(rest);
-                all.filter_map(|(command, word)| self.key_of(command, word)).collect()
+                let commands = first.into_iter().chain(rest);
+                commands.filter_map(|(command, label)| self.command_hint(command, label)).collect()
             }
         }
     }
 
-    /// Before a class: the arrows, playing, and the way out.
-    fn projector_bar(&self) -> Vec<Hint> {
+    /// Only the arrow keys, play and exit.
+    fn projector_key_hints(&self) -> Vec<KeyHint> {
         let arrows = [
             ("←→", command_labels::FACT_BAR),
             ("↑", command_labels::WHY_BAR),
             ("↓", command_labels::OUT_BAR),
         ];
-        let hint = |(key, word): (&str, Pair)| {
-            let word = word.template(self.ui.look.lang).to_owned();
-            Hint { key: key.to_owned(), said: key.to_owned(), word }
+        let hint = |(key, label): (&str, Pair)| {
+            let label = label.template(self.ui.look.lang).to_owned();
+            KeyHint { key: key.to_owned(), said: key.to_owned(), word: label }
         };
-        // Without a key of its own the way out is its name in the palette.
-        let end =
-            self.key_of(Command::Projector, Some(command_labels::PROJECTOR_BAR)).or_else(|| {
+        // If exiting has no key binding, show its palette command.
+        let end = self
+            .command_hint(Command::Projector, Some(command_labels::PROJECTOR_BAR))
+            .or_else(|| {
                 let palette = self.ui.keys.on_bar(Command::Palette, true)?;
                 let key = palette + command_labels::PROJECTOR.0.template(self.ui.look.lang);
                 Some(hint((&key, command_labels::PROJECTOR_BAR)))
             });
-        let own = self.key_of(Command::Play, None).into_iter().chain(end);
-        arrows.into_iter().map(hint).chain(own).collect()
+        let entries = self.command_hint(Command::Play, None).into_iter().chain(end);
+        arrows.into_iter().map(hint).chain(entries).collect()
     }
 
-    /// A command's keys and its word on the bar, or another one; none where it has neither.
-    pub(super) fn key_of(&self, command: Command, word: Option<Pair>) -> Option<Hint> {
-        // Tab says where it leads; where there is one panel only, it leads nowhere.
-        let word = if command == Command::Panel && self.ui.stage.is_some() {
+    /// `label` overrides the default label. Returns `None` if the command has no key or no label.
+    pub(super) fn command_hint(&self, command: Command, label: Option<Pair>) -> Option<KeyHint> {
+        // Label Tab with the next panel, and hide it if there is only one.
+        let label = if command == Command::Panel && self.ui.session.is_some() {
             Some(match self.next_panel()? {
                 Focus::Main => command_labels::VIEW_PANEL_BAR,
                 Focus::Lesson => command_labels::LESSON_PANEL_BAR,
@@ -159,18 +184,17 @@ impl App {
                 Focus::Task => command_labels::TASK_PANEL_BAR,
             })
         } else {
-            word
+            label
         };
-        self.ui.key_hint(command, word)
+        self.ui.key_hint(command, label)
     }
 
-    /// The way to all keys.
-    pub(super) fn more(&self) -> Hint {
-        let shown = |ascii: bool| {
+    pub(super) fn help_hint(&self) -> KeyHint {
+        let key_label = |ascii: bool| {
             let key = self.ui.keys.on_bar(Command::Help, ascii);
             key.unwrap_or_else(|| self.words().key(Command::Help))
         };
-        let word = command_labels::MORE_BAR.template(self.ui.look.lang).to_owned();
-        Hint { key: shown(self.ui.look.ascii), said: shown(true), word }
+        let label = command_labels::MORE_BAR.template(self.ui.look.lang).to_owned();
+        KeyHint { key: key_label(self.ui.look.ascii), said: key_label(true), word: label }
     }
 }

@@ -1,101 +1,109 @@
-//! Lends the current timeline to API clients, and keeps every future that their writes replace.
+//! Gives API clients access to the current timeline, and preserves as a branch any history that their writes
+//! would overwrite.
 
 use crate::lab::{Moment, Timeline};
 
-use super::open_scenario_state::{Branch, Stage};
+use super::open_scenario_state::{Branch, OpenScenario};
 use super::ui_state::UiState;
 
-/// Where a client last saw the cluster.
+/// The timeline position at which a client last accessed the cluster.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) struct Position {
+pub(super) struct ClientPosition {
     /// The count of opened scenarios.
     opened: usize,
     branch: usize,
     moment: Moment,
 }
 
-/// What clients did to the timeline.
+/// The effects of a client's requests on the timeline.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct Lent {
+pub(super) struct TimelineChanges {
     pub(super) has_written: bool,
     pub(super) has_branched: bool,
 }
 
 impl UiState {
     /// The position of the cursor. None during a seek, whose intermediate states no client may see.
-    pub(super) fn position(&self) -> Option<Position> {
-        let stage = self.stage.as_ref().filter(|stage| stage.chase.is_none())?;
-        let moment = stage.timeline().cursor();
-        Some(Position { opened: self.opened, branch: stage.current, moment })
+    pub(super) fn position(&self) -> Option<ClientPosition> {
+        let session = self.session.as_ref().filter(|session| session.seek.is_none())?;
+        let moment = session.timeline().cursor();
+        Some(ClientPosition { opened: self.open_count, branch: session.current, moment })
     }
 
-    /// Whether the present is no continuation of what a client saw at `before`.
-    pub(super) fn is_rewound_since(&self, before: Position) -> bool {
-        let Some(stage) = &self.stage else { return true };
-        let is_same_run = stage.current == before.branch
-            || stage.continues == Some((before.branch, stage.current));
-        self.opened != before.opened || !is_same_run || stage.timeline().cursor() < before.moment
+    /// Whether the cursor has moved back or to an unrelated run since `before`.
+    pub(super) fn is_rewound_since(&self, before: ClientPosition) -> bool {
+        let Some(session) = &self.session else { return true };
+        let is_same_run = session.current == before.branch
+            || session.continues == Some((before.branch, session.current));
+        self.open_count != before.opened
+            || !is_same_run
+            || session.timeline().cursor() < before.moment
     }
 }
 
-impl Stage {
-    /// Lets `work` read and write the timeline. It returns the future that it has left, if it has it.
+impl OpenScenario {
+    /// Lets `access` read and write the timeline. If `access` replaces the timeline, it may return the old
+    /// one.
     ///
-    /// Invariant: a given run is never changed. A write to it, or before later user actions, moves
-    /// to a new branch called `name`.
-    pub(super) fn lend(
+    /// Invariant: an original run is never modified. A write to it, or one that precedes later user actions,
+    /// creates a new branch called `name`.
+    pub(super) fn with_timeline_mut(
         &mut self,
         name: &str,
-        work: impl FnOnce(&mut Timeline) -> Option<Timeline>,
-    ) -> Lent {
-        let is_given = self.branches[self.current].given.is_some();
+        access: impl FnOnce(&mut Timeline) -> Option<Timeline>,
+    ) -> TimelineChanges {
+        let is_original = self.branches[self.current].origin.is_some();
         let (before, count) = (self.timeline().cursor(), self.timeline().actions().len());
-        // The server does not hand over the futures that it leaves.
-        if is_given || self.is_served && count > 0 {
-            self.keep_copy();
+        // The server does not return the timelines that it replaces.
+        if is_original || self.is_served && count > 0 {
+            self.snapshot_timeline();
         } else {
-            self.copy = None;
+            self.snapshot = None;
         }
-        let left = work(self.timeline_mut());
+        let replaced = access(self.timeline_mut());
         let timeline = &self.branches[self.current].timeline;
         let has_grown = timeline.actions().len() != count;
         let is_replaced = |(_, copy): &mut (usize, Timeline)| {
-            // Dropping any action changes the one at the last place.
+            // If any action was dropped, the action at the last index differs.
             let differs =
                 |last| copy.actions().iter().nth(last) != timeline.actions().iter().nth(last);
-            is_given && has_grown || count.checked_sub(1).is_some_and(differs)
+            is_original && has_grown || count.checked_sub(1).is_some_and(differs)
         };
-        let left = left.or_else(|| self.copy.take_if(is_replaced).map(|(_, copy)| copy));
-        let lent = Lent { has_written: has_grown || left.is_some(), has_branched: left.is_some() };
-        if let Some(left) = left {
-            self.branch_off(left, name);
+        let replaced =
+            replaced.or_else(|| self.snapshot.take_if(is_replaced).map(|(_, copy)| copy));
+        let changes = TimelineChanges {
+            has_written: has_grown || replaced.is_some(),
+            has_branched: replaced.is_some(),
+        };
+        if let Some(replaced) = replaced {
+            self.branch_off(replaced, name);
         }
-        self.saved &= !lent.has_written;
+        self.saved &= !changes.has_written;
         if self.timeline().cursor() != before {
-            // It would lead back to before the write.
-            self.glide = None;
+            // The animation would move the cursor back to before the write.
+            self.fast_forward = None;
         }
-        lent
+        changes
     }
 
-    /// Copies the timeline before it may be written to. One copy serves every read that follows.
-    fn keep_copy(&mut self) {
+    /// Copies the timeline before a possible write. The copy is reused while clients only read.
+    fn snapshot_timeline(&mut self) {
         let state = |timeline: &Timeline| (timeline.actions().len(), timeline.is_explored());
-        let kept = self.copy.as_ref().map(|(branch, copy)| (*branch, state(copy)));
-        if kept != Some((self.current, state(self.timeline()))) {
-            self.copy = Some((self.current, self.timeline().clone()));
+        let saved = self.snapshot.as_ref().map(|(branch, copy)| (*branch, state(copy)));
+        if saved != Some((self.current, state(self.timeline()))) {
+            self.snapshot = Some((self.current, self.timeline().clone()));
         }
     }
 
-    /// Moves the current timeline to a new branch, and puts `former` in its place.
-    pub(super) fn branch_off(&mut self, mut former: Timeline, name: &str) {
+    /// Moves the current timeline to a new branch, and puts `previous` in its place.
+    pub(super) fn branch_off(&mut self, mut previous: Timeline, name: &str) {
         let from = self.current;
-        former.take_bookmarks_of(self.timeline());
-        let timeline = std::mem::replace(self.timeline_mut(), former);
+        previous.take_bookmarks_of(self.timeline());
+        let timeline = std::mem::replace(self.timeline_mut(), previous);
         let text = self.branches[from].text.clone();
-        self.branches.push(Branch { name: name.to_owned(), text, timeline, given: None });
+        self.branches.push(Branch { name: name.to_owned(), text, timeline, origin: None });
         self.current = self.branches.len() - 1;
-        self.forget_numbers();
-        (self.continues, self.copy) = (Some((from, self.current)), None);
+        self.clear_branch_specific_targets();
+        (self.continues, self.snapshot) = (Some((from, self.current)), None);
     }
 }

@@ -1,7 +1,7 @@
-//! Cycles through the map's layers by hand.
+//! Manual selection of the map layer.
 
 use crate::dashboard::page_model::Role;
-use crate::dashboard::picture::{Picture, Topic};
+use crate::dashboard::picture::{LayerKind, Picture};
 use crate::dashboard::screen_model::Focus;
 use crate::dashboard::views::VIEWS;
 use crate::texts::Key as _;
@@ -10,32 +10,31 @@ use crate::texts::dashboard::views::map_layers::LayerLabel as W;
 use super::ui_state::UiState;
 
 impl UiState {
-    /// Shows the layer after the one on the map. It is opened like anything else in a view, so closing
-    /// it gives the choice back to the map.
+    /// Opens the next layer like a detail page, so closing it restores automatic layer selection.
     pub(super) fn next_layer(&mut self) {
         let lang = self.look.lang;
-        let Some(stage) = self.stage.as_deref() else { return };
-        let mut scene = self.scene(stage, Focus::Main);
-        if scene.run.plan().by_hand.is_some() {
+        let Some(session) = self.session.as_deref() else { return };
+        let mut cx = self.view_context(session, Focus::Main);
+        if cx.run.plan().by_hand.is_some() {
             return self.tell(Role::Unknown, W::OnlyMachines.text(lang));
         }
-        let opened = &stage.panes[0].inside;
-        let chosen = Topic::ALL.into_iter().find(|own| opened.contains(&own.target()));
-        scene.inside = None;
-        let shown = chosen.unwrap_or_else(|| match VIEWS[0].page(&scene).picture() {
+        let opened = &session.panes[0].open_targets;
+        let selected = LayerKind::ALL.into_iter().find(|topic| opened.contains(&topic.target()));
+        cx.inside = None;
+        let current = selected.unwrap_or_else(|| match VIEWS[0].page(&cx).picture() {
             Some(Picture::Cluster(cluster)) => cluster.layer.subject(),
             Some(Picture::Ballot(_) | Picture::Futures(_) | Picture::Chart(_)) | None => {
-                Topic::Machines
+                LayerKind::Machines
             }
         });
-        let next = shown.next();
-        let Some(stage) = &mut self.stage else { return };
-        if stage.view != 0 {
-            stage.show(0);
+        let next = current.next();
+        let Some(session) = &mut self.session else { return };
+        if session.view != 0 {
+            session.show_view(0);
         }
-        (stage.focus, stage.other) = (Focus::Main, None);
-        stage.panes[0].close_all();
-        stage.panes[0].open(next.target());
+        (session.focus, session.comparison) = (Focus::Main, None);
+        session.panes[0].close_all();
+        session.panes[0].open(next.target());
         self.tell(Role::Accent, W::Chosen.fill(lang, &[("name", next.label().text(lang))]));
     }
 }

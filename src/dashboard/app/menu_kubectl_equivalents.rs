@@ -1,4 +1,4 @@
-//! The kubectl command lines that do the same as the actions of the menu.
+//! The kubectl equivalents of the menu's actions.
 
 use serde_json::json;
 
@@ -6,66 +6,81 @@ use crate::api::{Deployment, ObjectKey, Pod, Resource as _};
 use crate::observe::Observation;
 use crate::scenario::steps::Action;
 
-/// The line for an action as the menu offers it; none for what kubectl cannot do, such as a fault.
+/// Returns `None` if kubectl has no equivalent, for example for a fault.
 ///
-/// Simplified: fields that no offer sets are ignored.
-pub(super) fn kubectl_line(action: &Action, seen: &Observation) -> Option<String> {
-    let (of, words) = if let Action::Cordon(it) = action {
-        (None, format!("cordon {}", it.node.value))
-    } else if let Action::Uncordon(it) = action {
-        (None, format!("uncordon {}", it.node.value))
-    } else if let Action::Drain(it) = action {
+/// Simplified: ignores fields that no menu item sets.
+pub(super) fn kubectl_equivalent(action: &Action, observation: &Observation) -> Option<String> {
+    let (object, args) = if let Action::Cordon(step) = action {
+        (None, format!("cordon {}", step.node.value))
+    } else if let Action::Uncordon(step) = action {
+        (None, format!("uncordon {}", step.node.value))
+    } else if let Action::Drain(step) = action {
         let flags = [
-            (it.ignore_daemonsets, " --ignore-daemonsets"),
-            (it.force, " --force"),
-            (it.delete_emptydir_data, " --delete-emptydir-data"),
+            (step.ignore_daemonsets, " --ignore-daemonsets"),
+            (step.force, " --force"),
+            (step.delete_emptydir_data, " --delete-emptydir-data"),
         ];
-        let flags: String = flags.iter().filter(|(is_on, _)| *is_on).map(|it| it.1).collect();
-        (None, format!("drain {}{flags}", it.node.value))
-    } else if let Action::Delete(it) = action {
-        let of = &it.of.value;
-        (Some(of), format!("delete {} {}", of.kind.name().to_ascii_lowercase(), quoted(&of.name)))
-    } else if let Action::Scale(it) = action {
-        let of = &it.of.value;
-        (Some(of), format!("scale deployment {} --replicas={}", of.name, it.replicas))
-    } else if let Action::Restart(it) = action {
-        (Some(&it.of.value), format!("rollout restart deployment {}", it.of.value.name))
-    } else if let Action::Rollback(it) = action {
-        (Some(&it.of.value), format!("rollout undo deployment {}", it.of.value.name))
-    } else if let Action::CreateJob(it) = action {
-        let name = &it.from.value.name;
-        (Some(&it.from.value), format!("create job {name}-manual --from=cronjob/{name}"))
-    } else if let Action::SetImage(it) = action {
-        let of = &it.of.value;
-        let key = ObjectKey::new(of.namespace.as_str(), of.name.as_str());
-        let deployment = Deployment::of(seen.model.get(of.kind, &key)?)?;
+        let flags: String = flags.iter().filter(|(is_on, _)| *is_on).map(|flag| flag.1).collect();
+        (None, format!("drain {}{flags}", step.node.value))
+    } else if let Action::Delete(step) = action {
+        let object = &step.of.value;
+        (
+            Some(object),
+            format!(
+                "delete {} {}",
+                object.kind.name().to_ascii_lowercase(),
+                shell_quote(&object.name)
+            ),
+        )
+    } else if let Action::Scale(step) = action {
+        let object = &step.of.value;
+        (Some(object), format!("scale deployment {} --replicas={}", object.name, step.replicas))
+    } else if let Action::Restart(step) = action {
+        (Some(&step.of.value), format!("rollout restart deployment {}", step.of.value.name))
+    } else if let Action::Rollback(step) = action {
+        (Some(&step.of.value), format!("rollout undo deployment {}", step.of.value.name))
+    } else if let Action::CreateJob(step) = action {
+        let name = &step.from.value.name;
+        (Some(&step.from.value), format!("create job {name}-manual --from=cronjob/{name}"))
+    } else if let Action::SetImage(step) = action {
+        let object = &step.of.value;
+        let key = ObjectKey::new(object.namespace.as_str(), object.name.as_str());
+        let deployment = Deployment::of(observation.model.get(object.kind, &key)?)?;
         let container = &deployment.spec.template.spec.containers.first()?.name;
-        let assignment = quoted(&format!("{container}={}", it.image));
-        (Some(of), format!("set image deployment {} {assignment}", of.name))
-    } else if let Action::Resize(it) = action {
-        let of = &it.of.value;
-        let key = ObjectKey::new(of.namespace.as_str(), of.name.as_str());
-        let container = &Pod::of(seen.model.get(of.kind, &key)?)?.spec.containers.first()?.name;
-        let requests = it.requests.iter().map(|(name, it)| (name.clone(), json!(it.to_string())));
+        let assignment = shell_quote(&format!("{container}={}", step.image));
+        (Some(object), format!("set image deployment {} {assignment}", object.name))
+    } else if let Action::Resize(step) = action {
+        let object = &step.of.value;
+        let key = ObjectKey::new(object.namespace.as_str(), object.name.as_str());
+        let container =
+            &Pod::of(observation.model.get(object.kind, &key)?)?.spec.containers.first()?.name;
+        let requests = step
+            .requests
+            .iter()
+            .map(|(name, quantity)| (name.clone(), json!(quantity.to_string())));
         let resources = json!({"requests": requests.collect::<serde_json::Map<_, _>>()});
         let containers = json!([{"name": container.as_str(), "resources": resources}]);
-        let patch = quoted(&json!({"spec": {"containers": containers}}).to_string());
-        (Some(of), format!("patch pod {} --subresource=resize -p {patch}", of.name))
-    } else if let Action::Write(it) = action {
-        let script = quoted(&format!("printf %s {} > {}", quoted(&it.text.0), quoted(&it.path)));
-        (Some(&it.of.value), format!("exec {} -- sh -c {script}", it.of.value.name))
+        let patch = shell_quote(&json!({"spec": {"containers": containers}}).to_string());
+        (Some(object), format!("patch pod {} --subresource=resize -p {patch}", object.name))
+    } else if let Action::Write(step) = action {
+        let script = shell_quote(&format!(
+            "printf %s {} > {}",
+            shell_quote(&step.text.0),
+            shell_quote(&step.path)
+        ));
+        (Some(&step.of.value), format!("exec {} -- sh -c {script}", step.of.value.name))
     } else {
         return None;
     };
-    Some(match of.map(|of| of.namespace.as_str()) {
-        None | Some("" | "default") => format!("kubectl {words}"),
-        Some(namespace) => format!("kubectl -n {namespace} {words}"),
+    Some(match object.map(|object| object.namespace.as_str()) {
+        None | Some("" | "default") => format!("kubectl {args}"),
+        Some(namespace) => format!("kubectl -n {namespace} {args}"),
     })
 }
 
-/// A word as the prompt reads it, which is the POSIX way on every platform.
-fn quoted(word: &str) -> String {
-    if word.chars().all(|letter| letter.is_alphanumeric() || "-_./=:@".contains(letter)) {
+/// Uses POSIX quoting, which the prompt expects on every platform.
+fn shell_quote(word: &str) -> String {
+    if word.chars().all(|ch| ch.is_alphanumeric() || "-_./=:@".contains(ch)) {
         word.to_owned()
     } else {
         format!("'{}'", word.replace('\'', r"'\''"))

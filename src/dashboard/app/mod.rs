@@ -1,9 +1,9 @@
 //! The dashboard's state, and its updates on key presses and elapsed time.
 //!
-//! The host (a terminal loop, a test, a line reader) gives presses and passing time, asks for a
-//! [`Screen`](super::screen_model::Screen) when something changed, and carries out the [`Effect`]s. The
-//! state opens no file and reads no clock: texts come from the shelf of the course or from the
-//! host, time comes in as spans.
+//! The host (a terminal loop, a test, a line reader) passes in key presses and elapsed time, requests a
+//! [`Screen`](super::screen_model::Screen) after a change, and executes the [`Effect`]s. The state never
+//! opens a file or reads a clock: text comes from the embedded course or from the host, and time is passed in
+//! as spans.
 //!
 //! [`App`] routes input to four parts and builds the screen from them. Each part may use only those
 //! before it: `ui_state`, `kubectl_prompt`, `exercises`, `lessons`. The last three have private fields.
@@ -74,66 +74,66 @@ mod ui_state;
 use crate::course::LearnerProgress;
 use crate::kernel::Span;
 
-use super::selectable_lines::Stop;
+use super::selectable_lines::LineSelection;
 use exercises::Exercises;
-use kubectl_prompt::Prompt;
+use kubectl_prompt::KubectlPrompt;
 use lessons::{LessonContext, Lessons};
-use open_scenario_state::Stage;
+use open_scenario_state::OpenScenario;
 use ui_state::UiState;
 
 pub use super::screen_model::Focus;
 #[doc(hidden)]
 pub use browser_access::CurrentBranch;
 pub use display_options::DisplayOptions;
-pub use exercises::News;
-pub use open_scenario_state::Opened;
+pub use exercises::GradingUpdate;
+pub use open_scenario_state::LoadedScenario;
 
 #[doc(hidden)]
 pub use crate::aliases::dashboard_app::*;
 
-/// Something that the host must do.
+/// A side effect for the host to execute.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Effect {
-    /// End.
+    /// Exit the dashboard.
     Quit,
-    /// Lay out the files of this exercise, watch the learner's, and tell what becomes of it.
+    /// Create this exercise's files, watch the learner's file, and report its grading results.
     Sit(String),
-    /// The learner's file is to be as at the start again; what the learner had is kept.
+    /// Reset the learner's file and keep a backup of their work.
     Again,
     /// Open this file in the learner's editor.
     Edit(String),
-    /// Write the progress of this exercise.
+    /// Save the progress of this exercise.
     Progress(String),
-    /// Put an answer into the learner's file, as it is now.
+    /// Write an answer into the current contents of the learner's file.
     Answer {
-        /// The file.
+        /// The name of the answer file.
         file: String,
-        /// The question.
+        /// The name of the question.
         name: String,
-        /// The answer, as the file writes it.
+        /// The answer in the file's syntax.
         value: String,
     },
-    /// Write the learner's file anew, with what was done on the map in it.
+    /// Overwrite the learner's file to include the actions taken on the map.
     Write {
-        /// The file.
+        /// The name of the learner's file.
         file: String,
-        /// Its text.
+        /// The new file contents.
         text: String,
     },
-    /// Write the journal of an incident anew, without judging it.
+    /// Overwrite an incident's journal without grading it.
     Journal {
-        /// The file.
+        /// The name of the journal file.
         file: String,
-        /// Its text.
+        /// The new file contents.
         text: String,
     },
-    /// Call [`App::apply`] with these words and the files: they name a manifest.
+    /// Call [`App::apply`] with this input, which names a manifest, and the files.
     Apply(String),
-    /// Write a text to a file that does not exist yet, and say how it went.
+    /// Write text to a new file and report the result.
     Save {
-        /// The file.
+        /// The name of the file to create.
         name: String,
-        /// The text.
+        /// The file contents.
         text: String,
     },
     /// Call [`App::provide`] with the manifests in this file or folder.
@@ -142,186 +142,186 @@ pub enum Effect {
     ReadFile(String),
     /// Let the user edit this text, and call [`App::provide`] with the result.
     EditText(String),
-    /// Start a server, call [`App::serving_began`], and from then on [`App::serve`] often.
+    /// Start a server, call [`App::on_server_started`], and then call [`App::serve`] regularly.
     Serve,
-    /// Close the server, and call [`App::serving_ended`].
+    /// Close the server, and call [`App::on_server_stopped`].
     StopServing,
 }
 
-/// The dashboard.
+/// The state of the dashboard.
 #[derive(Debug)]
 pub struct App {
     ui: UiState,
-    kubectl: Prompt,
+    kubectl: KubectlPrompt,
     exercises: Exercises,
     lessons: Lessons,
 }
 
 impl App {
-    /// The list of lessons and scenarios.
+    /// Creates a dashboard that shows the list of lessons and scenarios.
     #[must_use]
-    pub fn new(look: DisplayOptions, progress: LearnerProgress) -> App {
+    pub fn new(display: DisplayOptions, progress: LearnerProgress) -> App {
         App {
-            ui: UiState::new(look),
-            kubectl: Prompt::default(),
+            ui: UiState::new(display),
+            kubectl: KubectlPrompt::default(),
             exercises: Exercises::new(progress),
             lessons: Lessons::default(),
         }
     }
 
-    /// Opens a scenario; gives the reason when its cluster cannot be built.
+    /// Opens a scenario.
     ///
-    /// Errors: the cluster cannot be built, in a sentence.
-    pub fn open(&mut self, opened: Opened) -> Result<(), String> {
+    /// Errors: the cluster cannot be built.
+    pub fn open(&mut self, opened: LoadedScenario) -> Result<(), String> {
         let chapter = opened.lesson.is_some();
-        let stage = Stage::new(opened).map_err(|why| why.to_string())?;
-        self.ui.stage = Some(Box::new(stage));
+        let session = OpenScenario::new(opened).map_err(|error| error.to_string())?;
+        self.ui.session = Some(Box::new(session));
         self.exercises.close_exercise();
         self.lessons.close_lesson();
-        self.ui.opened += 1;
+        self.ui.open_count += 1;
         self.ui.overlay = None;
         self.kubectl.close();
-        self.ui.cache = build_screen::Cache::default();
+        self.ui.cache = build_screen::PageCache::default();
         if chapter {
             self.ui.begin_reading();
         }
         Ok(())
     }
 
-    /// Goes where a person's words lead: `55s`, a bookmark, `ilk NodeNotReady`. The journey itself
-    /// takes [`App::tick`]s.
+    /// Seeks to a position such as `55s`, a bookmark or `ilk NodeNotReady`. The seek may take several
+    /// [`App::tick`]s.
     ///
-    /// Errors: a sentence about what is wrong with the words.
-    pub fn go(&mut self, words: &str) -> Result<(), String> {
-        self.go_to_words(words)?;
+    /// Errors: a message that explains why the position is invalid.
+    pub fn go(&mut self, query: &str) -> Result<(), String> {
+        self.go_to_query(query)?;
         self.ui.finish_search()
     }
 
-    /// How it looks.
+    /// The current display options.
     #[must_use]
     pub fn look(&self) -> DisplayOptions {
         self.ui.look
     }
 
-    /// Columns and rows are others now.
+    /// Sets the terminal size.
     pub fn resize(&mut self, columns: u16, rows: u16) {
         self.ui.look.size = (columns, rows);
     }
 
-    /// Whether the host has something to do.
+    /// Whether any effects are pending.
     #[must_use]
     pub fn wants(&self) -> bool {
         !self.ui.effects.is_empty()
     }
 
-    /// What the host must do, once each.
+    /// Removes and returns the pending effects.
     pub fn effects(&mut self) -> Vec<Effect> {
         std::mem::take(&mut self.ui.effects)
     }
 
-    /// What tells two states of a session apart: which scenario and branch, and how much was done by
-    /// hand; none where nothing was.
+    /// Identifies the session's state by scenario, branch and number of user actions. `None` if nothing was
+    /// changed.
     #[must_use]
     pub fn done(&self) -> Option<[usize; 3]> {
-        let stage = self.ui.stage.as_ref().filter(|stage| stage.is_changed())?;
-        Some([self.ui.opened, stage.current, stage.timeline().actions().len()])
+        let session = self.ui.session.as_ref().filter(|session| session.is_changed())?;
+        Some([self.ui.open_count, session.current, session.timeline().actions().len()])
     }
 
-    /// The session was written.
+    /// Marks the session as saved.
     pub fn saved(&mut self) {
-        if let Some(stage) = &mut self.ui.stage {
-            stage.saved = true;
+        if let Some(session) = &mut self.ui.session {
+            session.saved = true;
         }
     }
 
-    /// The fingerprint of the run at the cursor, for tests and for telling runs apart.
+    /// The digest of the run at the cursor, for tests and for comparing runs.
     #[must_use]
     pub fn digest(&self) -> Option<crate::kernel::Digest> {
-        self.ui.stage.as_ref().map(|stage| stage.timeline().run().sim().digest())
+        self.ui.session.as_ref().map(|session| session.timeline().run().sim().digest())
     }
 
-    /// What was said last is said no more.
+    /// Clears the current notice.
     pub fn hush(&mut self) {
         self.ui.notice = None;
     }
 
-    /// Something runs: time shall pass soon again, whether or not a key comes.
+    /// Whether work is in progress, so the host should tick again soon even without input.
     #[must_use]
     pub fn is_busy(&self) -> bool {
-        self.ui.stage.as_ref().is_some_and(|stage| stage.is_busy()) || self.is_chasing()
+        self.ui.session.as_ref().is_some_and(|session| session.is_busy()) || self.is_chasing()
     }
 
-    /// The branch that is stood on as a scenario's text for a file called `new`; none where nothing
-    /// was changed.
+    /// Returns the current branch as scenario source for the file `file_name`, or `None` if nothing was
+    /// changed.
     #[must_use]
-    pub fn session(&self, new: &str) -> Option<String> {
-        self.ui.stage.as_ref().and_then(|stage| stage.session(new))
+    pub fn session(&self, file_name: &str) -> Option<String> {
+        self.ui.session.as_ref().and_then(|session| session.session_source(file_name))
     }
 
-    /// Whether what plays cannot keep its pace: the machine has no time to lose.
+    /// Whether playback cannot keep up with its speed, so the host should not sleep.
     #[must_use]
     pub fn is_behind(&self) -> bool {
-        self.ui.stage.as_ref().is_some_and(|stage| stage.is_behind())
+        self.ui.session.as_ref().is_some_and(|session| session.is_behind())
     }
 
-    /// Real time passed. True when the screen changed.
-    pub fn tick(&mut self, passed: Span) -> bool {
-        self.ui.leave_seeds();
-        let Some(stage) = &mut self.ui.stage else { return false };
-        let told = stage.tick(passed);
-        let heard = self.ui.hear(told);
+    /// Advances by `elapsed` real time. Returns true if the screen changed.
+    pub fn tick(&mut self, elapsed: Span) -> bool {
+        self.ui.cancel_seed_query();
+        let Some(session) = &mut self.ui.session else { return false };
+        let update = session.tick(elapsed);
+        let changed = self.ui.apply_update(update);
         let polled = self.poll_kubectl();
-        let followed = self.with_lessons(Lessons::follow_path);
-        self.tell_where_it_stands() || followed || heard || polled
+        let advanced = self.with_lessons(Lessons::update_guided_path);
+        self.on_playback_paused() || advanced || changed || polled
     }
 
-    /// Back to the list of lessons; what would be lost is said first.
-    pub(super) fn close(&mut self) {
-        if self.ui.warned() {
+    /// Returns to the list of lessons, after warning about unsaved changes.
+    pub(super) fn close_scenario(&mut self) {
+        if self.ui.warn_if_unsaved() {
             return;
         }
-        self.ui.stage = None;
+        self.ui.session = None;
         self.exercises.close_exercise();
         self.lessons.close_lesson();
         self.kubectl.close();
-        self.ui.cache = build_screen::Cache::default();
+        self.ui.cache = build_screen::PageCache::default();
     }
 
-    /// Stands on a line, without opening it.
-    pub fn stand(&mut self, focus: Focus, stop: &Stop) {
-        match (&mut self.ui.stage, &self.ui.overlay) {
-            (_, Some(_)) => self.point_in_overlay(stop),
-            (Some(stage), None) => {
-                stage.point(focus, stop);
+    /// Selects a row without opening it.
+    pub fn stand(&mut self, focus: Focus, stop: &LineSelection) {
+        match (&mut self.ui.session, &self.ui.overlay) {
+            (_, Some(_)) => self.click_in_overlay(stop),
+            (Some(session), None) => {
+                session.select(focus, stop);
             }
-            (None, None) => self.lone_pane().chosen = Some(stop.clone()),
+            (None, None) => self.standalone_pane().selected = Some(stop.clone()),
         }
     }
 
-    /// Stands on what was pointed at; pointed at again, it opens.
-    pub fn point(&mut self, focus: Focus, stop: &Stop) {
+    /// Selects the clicked row, or opens it if it was already selected.
+    pub fn point(&mut self, focus: Focus, stop: &LineSelection) {
         if self.ui.overlay.is_some() {
-            self.point_in_overlay(stop);
+            self.click_in_overlay(stop);
             return;
         }
-        let again = match &mut self.ui.stage {
-            Some(stage) => stage.point(focus, stop),
+        let was_selected = match &mut self.ui.session {
+            Some(session) => session.select(focus, stop),
             None => {
-                let pane = self.lone_pane();
-                let again = pane.chosen.as_ref() == Some(stop);
-                pane.chosen = Some(stop.clone());
-                again
+                let pane = self.standalone_pane();
+                let was_selected = pane.selected.as_ref() == Some(stop);
+                pane.selected = Some(stop.clone());
+                was_selected
             }
         };
-        if again {
-            self.go_in();
+        if was_selected {
+            self.open_selection();
         }
     }
 
-    /// A share (0 to 10,000) of the timeline was pointed at.
+    /// Seeks to a fraction of the timeline, from 0 to 10,000.
     pub fn scrub(&mut self, share: u64) {
-        if let Some(stage) = &mut self.ui.stage {
-            stage.go_share(share);
+        if let Some(session) = &mut self.ui.session {
+            session.go_to_fraction(share);
         }
         self.poll_kubectl();
     }

@@ -9,11 +9,11 @@ use crate::course::embedded_assets::EmbeddedSources;
 use crate::course::exercise_attempt::FIRST_SEED;
 use crate::course::scenario_translations::ScenarioTranslations;
 use crate::course::{Chapter, embedded_assets};
-use crate::dashboard::lesson_panel::retold;
+use crate::dashboard::lesson_panel::adapt_chapter_to_scenario;
 use crate::dashboard::page_model::Target;
 use crate::dashboard::screen_model::Focus;
-use crate::dashboard::selectable_lines::Stop;
-use crate::dashboard::views::{VIEWS, is_about_scaling, view_named};
+use crate::dashboard::selectable_lines::LineSelection;
+use crate::dashboard::views::{VIEWS, find_view, is_autoscaling_scenario};
 use crate::kernel::{OrderedMap, OrderedSet, SimTime, Span};
 use crate::lab::{Options, Timeline};
 use crate::observe::{FactId, Observation};
@@ -23,52 +23,50 @@ use crate::scenario::insert_source_entry::{moved, reads};
 use crate::scenario::{Overrides, Plan, load, render_diagnostics};
 use crate::texts::Lang;
 
-use super::election_playback::Votes;
-use super::incremental_seek::Chase;
-use super::lesson_reader::Then;
-use super::playback_controls::{Glide, Pace};
+use super::election_playback::ElectionPlayback;
+use super::incremental_seek::Seek;
+use super::lesson_reader::OnPause;
+use super::playback_controls::{FastForward, PlaybackSpeed};
 use super::selection::Pane;
-use super::traffic_animation::Moves;
+use super::traffic_animation::TrafficAnimation;
 
-/// What the host gives to open a scenario.
+/// A scenario that the host has loaded for the dashboard to open.
 #[derive(Clone, Debug)]
-pub struct Opened {
-    /// Its name: a file's, or a short one.
+pub struct LoadedScenario {
+    /// The file name or short name of the scenario.
     pub name: String,
-    /// Its text, when it is a scenario (manifests alone have none); sessions are saved into it.
+    /// The scenario source, used for saving sessions. `None` if only manifests were loaded.
     pub text: Option<String>,
-    /// Its plan.
+    /// The plan to run.
     pub plan: Arc<Plan>,
-    /// The lesson to read beside it; none finds one that plays this scenario.
+    /// The lesson to show beside the run. If `None`, a lesson that uses this scenario is chosen.
     pub lesson: Option<String>,
 }
 
-/// A future with its name.
+/// A named alternative timeline.
 #[derive(Debug)]
 pub(super) struct Branch {
-    /// What makes it differ; empty for the first one.
+    /// Describes how the branch differs. Empty for the first branch.
     pub(super) name: String,
-    /// The scenario's text that plays it, without what was done by hand; none where no text does.
+    /// The scenario source of this branch, without user actions. `None` if no source can express it.
     pub(super) text: Option<String>,
-    /// The run.
     pub(super) timeline: Timeline,
-    /// A run that is not the reader's own: the scenario itself, or one that a verdict speaks of, by
-    /// its case and seed. What is done there by hand opens a branch.
-    pub(super) given: Option<(Option<String>, u64)>,
+    /// The case and seed, if this is the scenario's original run or a graded run. A user action on such a run
+    /// creates a new branch.
+    pub(super) origin: Option<(Option<String>, u64)>,
 }
 
-/// What the main panel compares with.
+/// The baseline that the main panel compares the current state with.
 #[derive(Debug)]
-pub(super) enum Other {
-    /// A moment of the same branch: its name, and what was seen then.
+pub(super) enum ComparisonBase {
+    /// Another time on the same branch, with its label and observation.
     Moment(String, Box<Observation>),
     /// Another branch at the same moment.
     Branch(usize),
 }
 
-/// One open scenario.
 #[derive(Debug)]
-pub(super) struct Stage {
+pub(super) struct OpenScenario {
     pub(super) name: String,
     pub(super) lesson: Option<Chapter>,
     pub(super) branches: Vec<Branch>,
@@ -77,69 +75,66 @@ pub(super) struct Stage {
     pub(super) last_view: usize,
     pub(super) panes: Vec<Pane>,
     pub(super) lesson_pane: Pane,
-    pub(super) why_pane: Pane,
+    pub(super) causes_pane: Pane,
     pub(super) task_pane: Pane,
-    pub(super) other_pane: Pane,
-    pub(super) why: Option<Target>,
-    pub(super) other: Option<Other>,
-    /// Of another branch the fields are seen, and not what came out.
-    pub(super) fields: bool,
+    pub(super) comparison_pane: Pane,
+    pub(super) explained: Option<Target>,
+    pub(super) comparison: Option<ComparisonBase>,
+    /// Whether a branch comparison shows the field diff instead of the outcomes.
+    pub(super) shows_field_diff: bool,
     pub(super) focus: Focus,
-    pub(super) pace: Pace,
+    pub(super) pace: PlaybackSpeed,
     pub(super) playing: bool,
-    pub(super) chase: Option<Chase>,
-    /// When it was set out on.
-    pub(super) left_at: SimTime,
-    /// The compared branch that is on its way, and to what moment.
+    pub(super) seek: Option<Seek>,
+    /// The cursor's time when the seek started.
+    pub(super) seek_start: SimTime,
+    /// The compared branch that is catching up, and its target time.
     pub(super) following: Option<(usize, SimTime)>,
-    /// Real time that has passed and was not played yet.
-    pub(super) waited: Span,
-    /// What plays cannot keep its pace.
+    /// Elapsed real time that playback has not consumed yet.
+    pub(super) pending_time: Span,
+    /// Whether playback cannot keep up with its speed.
     pub(super) behind: bool,
-    /// A silence that runs by.
-    pub(super) glide: Option<Glide>,
-    /// What moves on the picture.
-    pub(super) moves: Moves,
-    /// What was done by hand was saved.
+    /// The idle period being fast-forwarded.
+    pub(super) fast_forward: Option<FastForward>,
+    pub(super) animation: TrafficAnimation,
+    /// Whether the user's actions were saved.
     pub(super) saved: bool,
-    /// The reader was told that something would be lost.
+    /// Whether the user was warned about unsaved changes.
     pub(super) warned: bool,
-    /// The next key that closes something closes the scenario.
+    /// Whether the next close key closes the scenario.
     pub(super) leaving: bool,
-    /// The chapter was opened to be read, and the run is its picture.
-    pub(super) reads: bool,
-    /// What lies ahead is to be guessed: nobody tells it.
-    pub(super) secret: bool,
-    /// The furthest moment that the reader has seen.
+    /// Whether the scenario was opened from a chapter, to illustrate it.
+    pub(super) is_reading: bool,
+    /// Whether future events are hidden so that the user can predict them.
+    pub(super) hides_future: bool,
+    /// The latest time that the user has seen.
     pub(super) reached: SimTime,
-    /// What the reader predicted: how long after the bookmark before each of these comes.
-    pub(super) bets: OrderedMap<String, Span>,
-    /// Questions of an exercise wait for their answers: no mark names one, wherever the reader was.
-    pub(super) asks: bool,
-    /// Moments whose prediction was asked for already.
-    pub(super) asked: OrderedSet<String>,
-    /// What is to be said when the run stands again.
-    pub(super) then: Then,
-    /// An election that is being watched.
-    pub(super) votes: Option<Votes>,
-    /// Where the last one that was watched began.
-    pub(super) watched: Option<FactId>,
-    /// The last change of branch, from and to, if the new branch began with the old one's present.
+    /// For each bookmark, the predicted delay since the previous one.
+    pub(super) predictions: OrderedMap<String, Span>,
+    /// While exercise questions are unanswered, marks are hidden even at times already visited.
+    pub(super) has_open_questions: bool,
+    /// The bookmarks for which a prediction was already requested.
+    pub(super) prompted: OrderedSet<String>,
+    pub(super) on_pause: OnPause,
+    pub(super) election: Option<ElectionPlayback>,
+    /// The first fact of the election that was last played back.
+    pub(super) last_election: Option<FactId>,
+    /// The last branch switch as `(from, to)`, if the new branch continues from the old one's current state.
     pub(super) continues: Option<(usize, usize)>,
     /// A branch's number and its timeline as it was before API clients could write to it.
-    pub(super) copy: Option<(usize, Timeline)>,
-    /// A server lends the timeline to API clients.
+    pub(super) snapshot: Option<(usize, Timeline)>,
+    /// Whether an API server exposes the timeline to clients.
     pub(super) is_served: bool,
-    /// The chapter that was asked for by its id, and the language in which `lesson` was read.
+    /// The requested chapter id, and the language in which `lesson` was loaded.
     pub(super) lesson_source: (Option<String>, Lang),
-    /// The headline while a prediction is on the screen, and nothing ahead may be.
-    pub(super) guessing: Option<String>,
+    /// The headline while a prediction is shown and future events must stay hidden.
+    pub(super) prediction_headline: Option<String>,
     /// The guided path stops the run here.
     pub(super) stop_at: Option<SimTime>,
-    /// It is a copy for trying commands, whose future nobody needs to know.
+    /// Whether this is a throwaway run for trying commands, which is not simulated ahead.
     pub(super) is_scratch: bool,
-    /// The step beyond which nothing is played ahead.
-    pub(super) ahead_max: Option<u64>,
+    /// The step at which simulating ahead stops.
+    pub(super) max_lookahead_step: Option<u64>,
 }
 
 /// The short name of a scenario: `node-failure` for `scenarios/node-failure.ron`.
@@ -148,9 +143,9 @@ pub(super) fn short_name(name: &str) -> &str {
     file.strip_suffix(".ron").unwrap_or(file)
 }
 
-/// The lesson of this id, or the one that says most about the scenario; a chapter that only plays it
-/// tells of another run, and so does the beginning of one that comes to it later.
-pub(super) fn lesson_for(
+/// Returns the lesson `id`, or else the one with the most passages about the scenario. If that chapter starts
+/// with another scenario, its introduction is replaced.
+pub(super) fn find_lesson(
     id: Option<&str>,
     lang: Lang,
     scenario: &str,
@@ -160,84 +155,89 @@ pub(super) fn lesson_for(
     if let Some(id) = id {
         return chapter(id)?.value;
     }
-    let about = |one: &Chapter| {
-        let about = |passage: &&crate::course::chapter::ChapterPassage| {
+    let relevance = |candidate: &Chapter| {
+        let is_relevant = |passage: &&crate::course::chapter::ChapterPassage| {
             passage.moment.as_ref().is_some_and(|moment| moment.scenario == scenario)
         };
-        one.passages.iter().filter(about).count()
+        candidate.passages.iter().filter(is_relevant).count()
     };
     let ids = embedded_assets::chapters();
     let ids = ids.iter().filter_map(|path| path.rsplit('/').next()?.strip_suffix(".md"));
     let chapters = ids.filter_map(|id| chapter(id)?.value);
-    let mut fitting: Vec<Chapter> =
-        chapters.filter(|one| !one.head.draft && about(one) > 0).collect();
-    fitting.sort_by_key(|one| std::cmp::Reverse(about(one)));
-    let found = fitting.into_iter().next()?;
+    let mut candidates: Vec<Chapter> =
+        chapters.filter(|candidate| !candidate.head.draft && relevance(candidate) > 0).collect();
+    candidates.sort_by_key(|candidate| std::cmp::Reverse(relevance(candidate)));
+    let found = candidates.into_iter().next()?;
     let first = found.passages.iter().find_map(|passage| passage.moment.as_ref());
     let begins = first.is_some_and(|moment| moment.scenario == scenario);
-    Some(if begins { found } else { retold(found, scenario, (&plan.title, &plan.notes)) })
+    Some(if begins {
+        found
+    } else {
+        adapt_chapter_to_scenario(found, scenario, (&plan.title, &plan.notes))
+    })
 }
 
-impl Stage {
-    /// Errors: the cluster cannot be built; a checked plan's can.
-    pub(super) fn new(opened: Opened) -> Result<Stage, BuildError> {
-        let Opened { name, text, plan, lesson } = opened;
-        let raft = view_named("raft").filter(|_| plan.is_etcd_alone());
-        let view = view_named("metrics").filter(|_| is_about_scaling(&plan)).or(raft).unwrap_or(0);
+impl OpenScenario {
+    /// Errors: the cluster cannot be built. This never happens for a validated plan.
+    pub(super) fn new(opened: LoadedScenario) -> Result<OpenScenario, BuildError> {
+        let LoadedScenario { name, text, plan, lesson } = opened;
+        let raft = find_view("raft").filter(|_| plan.is_etcd_alone());
+        let view =
+            find_view("metrics").filter(|_| is_autoscaling_scenario(&plan)).or(raft).unwrap_or(0);
         let lesson_source = (lesson, Lang::Tr);
-        let lesson = lesson_for(lesson_source.0.as_deref(), Lang::Tr, short_name(&name), &plan);
+        let lesson = find_lesson(lesson_source.0.as_deref(), Lang::Tr, short_name(&name), &plan);
         let timeline = Timeline::new(plan, Options::default())?;
-        let pace = if lesson.is_some() { Pace::Facts } else { Pace::default() };
-        Ok(Stage {
+        let pace = if lesson.is_some() { PlaybackSpeed::Facts } else { PlaybackSpeed::default() };
+        Ok(OpenScenario {
             name,
             lesson,
             branches: vec![Branch {
                 name: String::new(),
                 text,
                 timeline,
-                given: Some((None, FIRST_SEED)),
+                origin: Some((None, FIRST_SEED)),
             }],
             current: 0,
             view,
             last_view: 0,
             panes: vec![Pane::default(); VIEWS.len()],
             lesson_pane: Pane::default(),
-            why_pane: Pane::default(),
+            causes_pane: Pane::default(),
             task_pane: Pane::default(),
-            other_pane: Pane::default(),
-            why: None,
-            other: None,
-            fields: false,
+            comparison_pane: Pane::default(),
+            explained: None,
+            comparison: None,
+            shows_field_diff: false,
             focus: Focus::Main,
             pace,
             playing: false,
-            chase: None,
-            left_at: SimTime::ZERO,
+            seek: None,
+            seek_start: SimTime::ZERO,
             following: None,
-            waited: Span::ZERO,
+            pending_time: Span::ZERO,
             behind: false,
-            glide: None,
-            moves: Moves::default(),
+            fast_forward: None,
+            animation: TrafficAnimation::default(),
             saved: false,
             warned: false,
             leaving: false,
-            reads: false,
-            secret: false,
+            is_reading: false,
+            hides_future: false,
             reached: SimTime::ZERO,
-            bets: OrderedMap::new(),
-            asks: false,
-            asked: OrderedSet::new(),
-            then: Then::default(),
-            votes: None,
-            watched: None,
+            predictions: OrderedMap::new(),
+            has_open_questions: false,
+            prompted: OrderedSet::new(),
+            on_pause: OnPause::default(),
+            election: None,
+            last_election: None,
             continues: None,
-            copy: None,
+            snapshot: None,
             is_served: false,
             lesson_source,
-            guessing: None,
+            prediction_headline: None,
             stop_at: None,
             is_scratch: false,
-            ahead_max: None,
+            max_lookahead_step: None,
         })
     }
 
@@ -253,63 +253,60 @@ impl Stage {
         self.timeline().cursor().at
     }
 
-    /// What was seen up to the cursor; a run of the dashboard is always observed.
-    pub(super) fn seen(&self) -> &Observation {
+    /// The observation up to the cursor. The dashboard always records one.
+    pub(super) fn observation(&self) -> &Observation {
         self.timeline().run().seen().expect("the dashboard observes its runs")
     }
 
-    /// The cluster at the cursor, for holding a typed step against it.
-    pub(super) fn as_it_is(&self) -> Now<'_> {
+    /// The cluster at the cursor, for validating a step that the user typed.
+    pub(super) fn current_cluster_state(&self) -> Now<'_> {
         let run = self.timeline().run();
         let done = run.actions().iter().map(|(_, action)| &action.action).collect();
         Now { plan: run.plan(), done, cluster: run.sim().world() }
     }
 
-    /// The pane that the reader is in.
-    pub(super) fn pane(&mut self) -> &mut Pane {
+    pub(super) fn focused_pane_mut(&mut self) -> &mut Pane {
         match self.focus {
-            Focus::Main if self.other.is_some() => &mut self.other_pane,
+            Focus::Main if self.comparison.is_some() => &mut self.comparison_pane,
             Focus::Main => &mut self.panes[self.view],
             Focus::Lesson => &mut self.lesson_pane,
-            Focus::Why => &mut self.why_pane,
+            Focus::Why => &mut self.causes_pane,
             Focus::Task => &mut self.task_pane,
         }
     }
 
-    /// The pane of a panel.
     pub(super) fn pane_of(&self, focus: Focus) -> &Pane {
         match focus {
-            Focus::Main if self.other.is_some() => &self.other_pane,
+            Focus::Main if self.comparison.is_some() => &self.comparison_pane,
             Focus::Main => &self.panes[self.view],
             Focus::Lesson => &self.lesson_pane,
-            Focus::Why => &self.why_pane,
+            Focus::Why => &self.causes_pane,
             Focus::Task => &self.task_pane,
         }
     }
 
-    /// Takes the place of another run of the same exercise: the reader looks at the same view of the
-    /// same moment.
-    pub(super) fn succeed(&mut self, old: Stage) {
+    /// Replaces an earlier run of the same exercise, keeping its view and time.
+    pub(super) fn inherit_state_from(&mut self, old: OpenScenario) {
         let now = old.now();
         (self.view, self.last_view, self.pace) = (old.view, old.last_view, old.pace);
         self.reached = old.reached;
         for (pane, old) in self.panes.iter_mut().zip(&old.panes) {
             pane.filter = old.filter.clone();
         }
-        // What the reader did by hand is not lost with the run it was done on.
-        for branch in self.branches.iter_mut().filter(|branch| branch.given.is_some()) {
-            let same = old.branches.iter().find(|other| other.given == branch.given);
+        // Keep the user's bookmarks and branches.
+        for branch in self.branches.iter_mut().filter(|branch| branch.origin.is_some()) {
+            let same = old.branches.iter().find(|other| other.origin == branch.origin);
             if let Some(other) = same {
                 branch.timeline.take_bookmarks_of(&other.timeline);
             }
         }
-        self.branches.extend(old.branches.into_iter().filter(|branch| branch.given.is_none()));
-        self.go(now);
+        self.branches.extend(old.branches.into_iter().filter(|branch| branch.origin.is_none()));
+        self.go_to_time(now);
     }
 
-    pub(super) fn show(&mut self, view: usize) {
-        if view == self.view && self.focus == Focus::Main && self.other.is_none() {
-            // The key of the view that is seen closes what was opened in it.
+    pub(super) fn show_view(&mut self, view: usize) {
+        if view == self.view && self.focus == Focus::Main && self.comparison.is_none() {
+            // Pressing the current view's key closes its detail pages.
             self.panes[view].close_all();
             return;
         }
@@ -318,125 +315,125 @@ impl Stage {
         }
         self.view = view;
         self.focus = Focus::Main;
-        self.other = None;
+        self.comparison = None;
     }
 
-    /// The list of all objects of a kind, as `:pods` asks for; what is typed behind it filters.
+    /// Lists the objects of a kind that match `filter`, for commands such as `:pods`.
     pub(super) fn show_kind(&mut self, kind: Kind, filter: &str) {
-        let Some(place) = VIEWS.iter().position(|view| view.id == "objects") else { return };
-        if place != self.view {
+        let Some(index) = VIEWS.iter().position(|view| view.id == "objects") else { return };
+        if index != self.view {
             self.last_view = self.view;
         }
-        (self.view, self.focus, self.other) = (place, Focus::Main, None);
-        let pane = &mut self.panes[place];
+        (self.view, self.focus, self.comparison) = (index, Focus::Main, None);
+        let pane = &mut self.panes[index];
         pane.close_all();
         pane.open(Target::Named(format!("kind/{kind}")));
         filter.clone_into(&mut pane.filter.text);
     }
 
-    /// From a picture to the same as a list, and back; false where there is none.
-    pub(super) fn show_list(&mut self) -> bool {
+    /// Switches between a diagram and its list form. Returns false if the view has no list.
+    pub(super) fn toggle_list(&mut self) -> bool {
         let Some(list) = VIEWS[self.view].list else { return false };
-        (self.focus, self.other) = (Focus::Main, None);
+        (self.focus, self.comparison) = (Focus::Main, None);
         let pane = &mut self.panes[self.view];
-        // Unfolded, it is still the list.
-        let there = matches!(pane.inside.last(), Some(Target::Named(it)) if it.split('/').next() == Some(list));
+        // An expanded list also counts as open.
+        let is_open = matches!(pane.open_targets.last(), Some(Target::Named(name)) if name.split('/').next() == Some(list));
         pane.close_all();
-        if !there {
+        if !is_open {
             pane.open(Target::Named(list.to_owned()));
         }
         true
     }
 
-    pub(super) fn show_last(&mut self) {
+    pub(super) fn show_previous_view(&mut self) {
         let last = self.last_view;
-        self.show(last);
+        self.show_view(last);
     }
 
-    /// The panel after the one that the keys go to, of those that say something; `working`: beside an
-    /// exercise; `tells`: the causes have a column of their own.
-    pub(super) fn panel_after(&self, working: bool, tells: bool) -> Focus {
-        let all = [
+    /// Returns the next non-empty panel after the focused one.
+    pub(super) fn panel_after(&self, in_exercise: bool, has_causes_column: bool) -> Focus {
+        let panels = [
             (Focus::Main, true),
             (Focus::Lesson, self.has_notes()),
-            (Focus::Why, tells || self.why.is_some()),
-            (Focus::Task, working),
+            (Focus::Why, has_causes_column || self.explained.is_some()),
+            (Focus::Task, in_exercise),
         ];
-        let here = all.iter().position(|(focus, _)| *focus == self.focus).unwrap_or(0);
-        let mut next = all.iter().cycle().skip(here + 1).take(all.len());
-        next.find(|(_, seen)| *seen).map_or(Focus::Main, |(focus, _)| *focus)
+        let current = panels.iter().position(|(focus, _)| *focus == self.focus).unwrap_or(0);
+        let mut next = panels.iter().cycle().skip(current + 1).take(panels.len());
+        next.find(|(_, is_visible)| *is_visible).map_or(Focus::Main, |(focus, _)| *focus)
     }
 
-    /// Whether there is something to read beside the run.
+    /// Whether the scenario has a lesson or notes.
     pub(super) fn has_notes(&self) -> bool {
         self.lesson.is_some() || !self.timeline().run().plan().notes.trim().is_empty()
     }
 
-    /// Whether something is open in the view that a key closes again.
-    pub(super) fn has_opened(&self) -> bool {
+    /// Whether a detail page, filter, comparison or the causes panel is open.
+    pub(super) fn has_open_detail(&self) -> bool {
         match self.focus {
             Focus::Main => {
                 let pane = &self.panes[self.view];
-                self.other.is_some() || !pane.inside.is_empty() || !pane.filter.is_empty()
+                self.comparison.is_some()
+                    || !pane.open_targets.is_empty()
+                    || !pane.filter.is_empty()
             }
             Focus::Why => true,
             Focus::Lesson | Focus::Task => false,
         }
     }
 
-    pub(super) fn point(&mut self, focus: Focus, stop: &Stop) -> bool {
+    pub(super) fn select(&mut self, focus: Focus, stop: &LineSelection) -> bool {
         let before = self.focus;
         self.focus = focus;
-        let pane = self.pane();
-        let again = before == focus && pane.chosen.as_ref() == Some(stop);
-        pane.chosen = Some(stop.clone());
-        again
+        let pane = self.focused_pane_mut();
+        let was_selected = before == focus && pane.selected.as_ref() == Some(stop);
+        pane.selected = Some(stop.clone());
+        was_selected
     }
 
-    /// Numbers of facts and messages mean something else on another branch: what was opened or
-    /// asked by them is closed.
-    pub(super) fn forget_numbers(&mut self) {
+    /// Fact and message ids differ between branches, so closes everything that refers to them.
+    pub(super) fn clear_branch_specific_targets(&mut self) {
         let numbered = |target: &Target| {
             matches!(target, Target::Fact(_) | Target::Message(_) | Target::Call(_))
         };
-        (self.other, self.continues) = (None, None);
-        self.why = self.why.take().filter(|target| !numbered(target));
-        if self.why.is_none() && self.focus == Focus::Why {
+        (self.comparison, self.continues) = (None, None);
+        self.explained = self.explained.take().filter(|target| !numbered(target));
+        if self.explained.is_none() && self.focus == Focus::Why {
             self.focus = Focus::Main;
         }
-        self.why_pane = Pane::default();
+        self.causes_pane = Pane::default();
         for pane in &mut self.panes {
-            if pane.inside.iter().any(numbered) {
+            if pane.open_targets.iter().any(numbered) {
                 let filter = std::mem::take(&mut pane.filter);
                 *pane = Pane::default();
                 pane.filter = filter;
             }
-            pane.chosen = pane.chosen.take().filter(|stop| !stop.target().is_some_and(numbered));
+            pane.selected =
+                pane.selected.take().filter(|stop| !stop.target().is_some_and(numbered));
         }
     }
 
-    /// Whether this branch is another run than the scenario.
+    /// Whether this branch differs from the original scenario.
     pub(super) fn is_changed(&self) -> bool {
         let branch = &self.branches[self.current];
         !branch.timeline.actions().is_empty()
-            || branch.given.is_none() && branch.text != self.branches[0].text
+            || branch.origin.is_none() && branch.text != self.branches[0].text
     }
 
-    /// The branch as a scenario's text for the file `new`; none where nothing was changed, or where
-    /// no text plays it.
-    pub(super) fn session(&self, new: &str) -> Option<String> {
+    /// Returns the branch as scenario source for `file_name`. `None` if nothing changed or no source can
+    /// express it.
+    pub(super) fn session_source(&self, file_name: &str) -> Option<String> {
         let text = self.branches[self.current].text.as_deref().filter(|_| self.is_changed())?;
-        let told = self.timeline().actions().written_into(text)?;
-        // What no reader of scenarios reads is not a session.
-        moved(&told, &self.name, new).filter(|text| reads(text))
+        let source = self.timeline().actions().written_into(text)?;
+        // Discard the result if it does not parse as a scenario.
+        moved(&source, &self.name, file_name).filter(|text| reads(text))
     }
 
-    /// Whether a cluster is so big that nothing is played ahead.
+    /// Whether the cluster is too large to simulate ahead.
     pub(super) fn is_large(&self) -> bool {
         self.timeline().run().is_large()
     }
 
-    /// The object that a target stands for.
     pub(super) fn object_of(target: &Target) -> Option<(Kind, &crate::api::ObjectKey)> {
         match target {
             Target::Object(kind, key) => Some((*kind, key)),
@@ -450,18 +447,19 @@ impl Stage {
     }
 }
 
-/// A scenario that travels with the program.
+/// Loads a scenario embedded in the binary.
 ///
-/// Errors: what is wrong with it, in words.
-pub(super) fn from_shelf(scenario: &str, lang: Lang) -> Result<Opened, String> {
+/// Errors: the rendered diagnostics.
+pub(super) fn load_builtin_scenario(scenario: &str, lang: Lang) -> Result<LoadedScenario, String> {
     let name = format!("scenarios/{scenario}.ron");
     let loaded = load(&[&name], &Overrides::default(), &EmbeddedSources);
     let Some(mut plan) = loaded.value else {
-        let errors = loaded.diagnostics.iter().filter(|one| one.severity == Severity::Error);
-        let all: Vec<_> = errors.cloned().collect();
-        return Err(render_diagnostics::all_to_text(&all, &loaded.files, lang));
+        let errors =
+            loaded.diagnostics.iter().filter(|diagnostic| diagnostic.severity == Severity::Error);
+        let errors: Vec<_> = errors.cloned().collect();
+        return Err(render_diagnostics::all_to_text(&errors, &loaded.files, lang));
     };
     ScenarioTranslations::of(lang).put_into(&mut plan);
     let text = embedded_assets::text(&name).map(str::to_owned);
-    Ok(Opened { name, text, plan: Arc::new(plan), lesson: None })
+    Ok(LoadedScenario { name, text, plan: Arc::new(plan), lesson: None })
 }

@@ -1,241 +1,248 @@
 //! Playback controls: playing, stepping and jumping in time.
 //!
-//! Every way is gone in bites (see `journey`), so that the screen and the keys live on while a big
-//! cluster runs; between keys the rest of a small scenario is played ahead, which makes every later
-//! way short.
+//! Seeks run in batches (see `incremental_seek`), so the UI stays responsive while a large cluster is
+//! simulated. Between key presses a small scenario is simulated ahead, which speeds up later seeks.
 
-use crate::dashboard::notable_facts::interesting;
+use crate::dashboard::notable_facts::notable_facts;
 use crate::dashboard::page_model::Role;
 use crate::kernel::{SimTime, Span};
 use crate::lab::{Goal, Mark, MarkKind};
 use crate::observe::FactId;
 use crate::texts::dashboard::general::Say;
 
-use super::incremental_seek::{Chase, Said, Told};
-use super::lesson_reader::Then;
-use super::open_scenario_state::Stage;
+use super::incremental_seek::{PlaybackUpdate, Seek, SeekMessage};
+use super::lesson_reader::OnPause;
+use super::open_scenario_state::OpenScenario;
 
-/// Steps of one bite: some milliseconds of work.
-pub(super) const BITE: u64 = 4_000;
-/// The same in a large cluster, where a step costs several times as much: mostly one to six
-/// milliseconds at 5,000 nodes (`cargo bench --bench dashboard`), which leaves the frame to the page.
-const BITE_LARGE: u64 = 500;
-/// In the pace of facts, one comes every so often of real time.
-const FACT_EVERY: Span = Span::millis(1_500);
-/// Where nothing happens for longer than this, time is seen to run.
-const SILENCE: Span = Span::secs(3);
-/// So long does a silence take, however long it is.
-const GLIDE: Span = Span::millis(2_500);
-/// Paces in virtual hundredths of a second per real second.
-const PACES: &[u64] = &[10, 100, 500, 1_000, 3_000, 6_000, 30_000, FASTEST];
-const FASTEST: u64 = 60_000;
+/// The steps in one batch, a few milliseconds of work.
+pub(super) const BATCH_STEPS: u64 = 4_000;
+/// Steps cost several times more in a large cluster. This batch usually takes 1 to 6 ms at 5,000 nodes
+/// (`cargo bench --bench dashboard`), leaving the rest of the frame for rendering.
+const LARGE_CLUSTER_BATCH_STEPS: u64 = 500;
+/// The real time between facts in fact-by-fact playback.
+const FACT_INTERVAL: Span = Span::millis(1_500);
+/// Longer idle periods are fast-forwarded instead of skipped.
+const IDLE_THRESHOLD: Span = Span::secs(3);
+/// The real time that playback spends on an idle period, whatever its length.
+const FAST_FORWARD_DURATION: Span = Span::millis(2_500);
+/// Playback speeds in simulated hundredths of a second per real second.
+const SPEEDS: &[u64] = &[10, 100, 500, 1_000, 3_000, 6_000, 30_000, MAX_SPEED];
+const MAX_SPEED: u64 = 60_000;
 
-/// How fast a run plays.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Pace {
-    /// One interesting fact after the other: waiting bores nobody.
+pub(super) enum PlaybackSpeed {
+    /// Steps from one notable fact to the next, compressing idle time.
     Facts,
     /// Virtual hundredths of a second per real second.
     Hundredths(u64),
 }
 
-/// A silence that runs by; what ends it, unless it is the beginning of a lesson.
+/// An idle period being fast-forwarded. It ends at `fact`, or else at the start of a lesson.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct Glide {
+pub(super) struct FastForward {
     from: SimTime,
     to: SimTime,
     fact: Option<FactId>,
 }
 
-impl Default for Pace {
+impl Default for PlaybackSpeed {
     fn default() -> Self {
-        Pace::Hundredths(500)
+        PlaybackSpeed::Hundredths(500)
     }
 }
 
-impl Pace {
+impl PlaybackSpeed {
     /// Virtual hundredths of a second per real second.
     pub(super) fn hundredths(self) -> Option<u64> {
         match self {
-            Pace::Facts => None,
-            Pace::Hundredths(hundredths) => Some(hundredths),
+            PlaybackSpeed::Facts => None,
+            PlaybackSpeed::Hundredths(hundredths) => Some(hundredths),
         }
     }
 
-    /// A multiple of real time, at most the fastest pace.
-    pub(super) fn times(factor: u32) -> Pace {
-        Pace::Hundredths((u64::from(factor) * 100).min(FASTEST))
+    /// A multiple of real time, capped at the maximum speed.
+    pub(super) fn from_multiplier(factor: u32) -> PlaybackSpeed {
+        PlaybackSpeed::Hundredths((u64::from(factor) * 100).min(MAX_SPEED))
     }
 }
 
-impl Stage {
-    pub(super) fn is_chasing(&self) -> bool {
-        self.chase.is_some() || self.lags().is_some() || self.foresees().is_some()
+impl OpenScenario {
+    pub(super) fn is_seeking(&self) -> bool {
+        self.seek.is_some() || self.lagging_branch().is_some() || self.unexplored_branch().is_some()
     }
 
-    /// Whether a moment is looked for that may not be there.
+    /// Whether the current seek is a search that may find nothing.
     pub(super) fn is_searching(&self) -> bool {
-        matches!(self.chase, Some(Chase::Condition(_) | Chase::Bookmark(_)))
+        matches!(self.seek, Some(Seek::Condition(_) | Seek::Bookmark(_)))
     }
 
     pub(super) fn is_busy(&self) -> bool {
-        self.playing || self.is_chasing() || self.explores()
+        self.playing || self.is_seeking() || self.should_simulate_ahead()
     }
 
-    /// Whether there is something left to play ahead. Every write of a client would discard it.
-    fn explores(&self) -> bool {
+    /// A served run is not simulated ahead, because each client write would discard the result.
+    fn should_simulate_ahead(&self) -> bool {
         let is_wanted = !self.is_large() && !self.is_served && !self.is_scratch;
-        let is_allowed = self.ahead_max.is_none_or(|most| self.timeline().frontier().step < most);
+        let is_allowed =
+            self.max_lookahead_step.is_none_or(|max| self.timeline().frontier().step < max);
         is_wanted && is_allowed && !self.timeline().is_explored()
     }
 
-    /// Steps of one bite.
-    pub(super) fn bite(&self) -> u64 {
-        if self.is_large() { BITE_LARGE } else { BITE }
+    pub(super) fn batch_size(&self) -> u64 {
+        if self.is_large() { LARGE_CLUSTER_BATCH_STEPS } else { BATCH_STEPS }
     }
 
-    /// Whether the last bite of what plays was too small for its pace.
+    /// Whether the last batch was too small to keep up with the playback speed.
     pub(super) fn is_behind(&self) -> bool {
         self.playing && self.behind
     }
 
-    /// Real time passed.
-    pub(super) fn tick(&mut self, passed: Span) -> Told {
-        if self.chase.is_some() {
-            return self.go_on(self.bite());
+    /// Advances seeking, playback or lookahead by `elapsed` real time.
+    pub(super) fn tick(&mut self, elapsed: Span) -> PlaybackUpdate {
+        if self.seek.is_some() {
+            return self.continue_seek(self.batch_size());
         }
-        let moved = true;
-        if self.lags().is_some() {
-            // What is compared keeps step.
-            self.follow(self.bite());
-        } else if let Some(number) = self.foresees() {
-            let steps = self.bite();
+        let needs_redraw = true;
+        if self.lagging_branch().is_some() {
+            // Keep the compared branch in sync.
+            self.advance_compared_branch(self.batch_size());
+        } else if let Some(number) = self.unexplored_branch() {
+            let steps = self.batch_size();
             self.branches[number].timeline.explore(steps);
         } else if self.playing {
-            return self.play_on(passed);
-        } else if self.explores() {
-            let steps = self.bite();
+            return self.advance_playback(elapsed);
+        } else if self.should_simulate_ahead() {
+            let steps = self.batch_size();
             self.timeline_mut().explore(steps);
         } else {
-            return Told::default();
+            return PlaybackUpdate::default();
         }
-        Told { moved, ..Told::default() }
+        PlaybackUpdate { needs_redraw, ..PlaybackUpdate::default() }
     }
 
-    fn play_on(&mut self, passed: Span) -> Told {
-        let moved = self.moves.pass(passed);
-        if let Some(votes) = self.votes {
-            return self.play_votes(votes, passed, moved);
+    fn advance_playback(&mut self, elapsed: Span) -> PlaybackUpdate {
+        let moved = self.animation.advance(elapsed);
+        if let Some(election) = self.election {
+            return self.advance_election_playback(election, elapsed, moved);
         }
-        let before = count(self.seen().facts.len());
-        let told = self.play_at_pace(passed, moved);
-        self.begin_votes(before);
-        if self.votes.is_some() { Told { moved: true, ..Told::default() } } else { told }
+        let before = saturating_u32(self.observation().facts.len());
+        let update = self.advance_at_speed(elapsed, moved);
+        self.start_election_playback(before);
+        if self.election.is_some() {
+            PlaybackUpdate { needs_redraw: true, ..PlaybackUpdate::default() }
+        } else {
+            update
+        }
     }
 
-    fn play_at_pace(&mut self, passed: Span, moved: bool) -> Told {
-        self.waited += passed;
+    fn advance_at_speed(&mut self, elapsed: Span, moved: bool) -> PlaybackUpdate {
+        self.pending_time += elapsed;
         self.behind = false;
         let end = self.timeline().end();
         let Some(hundredths) = self.pace.hundredths() else {
-            return Told { moved: self.play_facts() || moved, ..Told::default() };
+            return PlaybackUpdate {
+                needs_redraw: self.play_facts() || moved,
+                ..PlaybackUpdate::default()
+            };
         };
-        let virtual_nanos = self.waited.as_nanos().saturating_mul(hundredths) / 100;
-        self.waited = Span::ZERO;
+        let virtual_nanos = self.pending_time.as_nanos().saturating_mul(hundredths) / 100;
+        self.pending_time = Span::ZERO;
         let mut to = (self.now() + Span::nanos(virtual_nanos)).min(end);
-        if let Some(mark) = self.stops_at(to) {
+        if let Some(mark) = self.next_pause_time(to) {
             to = mark;
             self.playing = false;
         }
-        let steps = if self.is_large() { BITE_LARGE } else { 4 * BITE };
-        let there = self.timeline_mut().go_on(Goal::Time(to), steps);
-        self.behind = !there;
-        if !there && !self.playing {
-            // It stops at the very bookmark.
-            self.chase = Some(Chase::To(Goal::Time(to), None));
+        let steps = if self.is_large() { LARGE_CLUSTER_BATCH_STEPS } else { 4 * BATCH_STEPS };
+        let arrived = self.timeline_mut().go_on(Goal::Time(to), steps);
+        self.behind = !arrived;
+        if !arrived && !self.playing {
+            // Stop exactly at the bookmark.
+            self.seek = Some(Seek::To(Goal::Time(to), None));
         }
-        let mut told = Told { moved: moved || !self.playing, ..Told::default() };
-        if there && self.now() >= end && !self.can_extend() {
-            told.moved = true;
+        let mut update =
+            PlaybackUpdate { needs_redraw: moved || !self.playing, ..PlaybackUpdate::default() };
+        if arrived && self.now() >= end && !self.can_extend() {
+            update.needs_redraw = true;
             self.playing = false;
-            told.said = Some(Said::Key(Role::Warning, Say::AtTheEnd));
+            update.message = Some(SeekMessage::Key(Role::Warning, Say::AtTheEnd));
         }
-        told
+        update
     }
 
-    /// From fact to fact; true when the run moved.
+    /// Advances fact-by-fact playback. Returns true if the run advanced.
     fn play_facts(&mut self) -> bool {
-        if let Some(glide) = self.glide {
-            let part = self.waited.as_nanos().min(GLIDE.as_nanos());
-            if part < GLIDE.as_nanos() {
-                let way = u128::from(glide.to.since(glide.from).as_nanos());
-                let way = way * u128::from(part) / u128::from(GLIDE.as_nanos());
-                let to = glide.from + Span::nanos(u64::try_from(way).unwrap_or(0));
-                let steps = self.first_bite();
+        if let Some(fast_forward) = self.fast_forward {
+            let part = self.pending_time.as_nanos().min(FAST_FORWARD_DURATION.as_nanos());
+            if part < FAST_FORWARD_DURATION.as_nanos() {
+                let distance = u128::from(fast_forward.to.since(fast_forward.from).as_nanos());
+                let distance =
+                    distance * u128::from(part) / u128::from(FAST_FORWARD_DURATION.as_nanos());
+                let to = fast_forward.from + Span::nanos(u64::try_from(distance).unwrap_or(0));
+                let steps = self.first_batch_size();
                 self.timeline_mut().go_on(Goal::Time(to), steps);
                 return true;
             }
-            (self.glide, self.waited) = (None, Span::ZERO);
-            self.set_out_to(glide.fact.map_or(Goal::Time(glide.to), Goal::Fact));
-            self.arrive_since(glide.from);
+            (self.fast_forward, self.pending_time) = (None, Span::ZERO);
+            self.seek_to(fast_forward.fact.map_or(Goal::Time(fast_forward.to), Goal::Fact));
+            self.pause_if_bookmark_passed(fast_forward.from);
             return true;
         }
-        if self.waited < FACT_EVERY {
+        if self.pending_time < FACT_INTERVAL {
             return false;
         }
-        if let Some(to) = self.prologue() {
-            // How the cluster comes up is another lesson.
-            self.waited = Span::ZERO;
-            self.glide = Some(Glide { from: self.now(), to, fact: None });
+        if let Some(to) = self.prologue_end() {
+            // Fast-forward through cluster startup, which another lesson covers.
+            self.pending_time = Span::ZERO;
+            self.fast_forward = Some(FastForward { from: self.now(), to, fact: None });
             return true;
         }
         let next = self.next_known_fact();
-        if next.is_none() && self.explores() {
-            // How long the silence will be is known when it was played.
-            let steps = self.bite();
+        if next.is_none() && self.should_simulate_ahead() {
+            // Simulate ahead to find the end of the idle period.
+            let steps = self.batch_size();
             self.timeline_mut().explore(steps);
             return true;
         }
-        self.waited = Span::ZERO;
-        let next = next.and_then(|fact| Some((fact, self.known_seen().facts.get(fact)?.at)));
+        self.pending_time = Span::ZERO;
+        let next =
+            next.and_then(|fact| Some((fact, self.frontier_observation().facts.get(fact)?.at)));
         let from = self.now();
         match next {
-            // A long silence is felt: time runs fast, but it runs.
-            Some((fact, to)) if to.since(from) > SILENCE => {
-                self.glide = Some(Glide { from, to, fact: Some(fact) });
+            // Fast-forward a long idle period, so that the user notices time passing.
+            Some((fact, to)) if to.since(from) > IDLE_THRESHOLD => {
+                self.fast_forward = Some(FastForward { from, to, fact: Some(fact) });
             }
             Some(_) | None => self.seek_fact(),
         }
         true
     }
 
-    /// Beside a lesson, playing stops at bookmarks: there it has something to say. API clients
-    /// expect the clock to go on.
-    fn stops_at(&self, to: SimTime) -> Option<SimTime> {
+    /// With a lesson, playback pauses at bookmarks. A served run does not, because API clients expect the
+    /// clock to keep running.
+    fn next_pause_time(&self, to: SimTime) -> Option<SimTime> {
         if let Some(at) = self.stop_at {
             return (at <= to).then_some(at);
         }
         self.lesson.as_ref().filter(|_| !self.is_served)?;
         let now = self.now();
         let marks = self.timeline().marks();
-        let told = marks.iter().filter(|mark| mark.kind == MarkKind::Bookmark);
-        told.map(|mark| mark.at).find(|at| *at > now && *at <= to)
+        let bookmarks = marks.iter().filter(|mark| mark.kind == MarkKind::Bookmark);
+        bookmarks.map(|mark| mark.at).find(|at| *at > now && *at <= to)
     }
 
-    /// A way is over; a run that plays from fact to fact stops where its lesson has something to
-    /// say, and at the end.
-    pub(super) fn arrive(&mut self) {
-        self.arrive_since(self.left_at);
+    /// Pauses fact-by-fact playback at a lesson's bookmark or at the end of the run.
+    pub(super) fn on_seek_finished(&mut self) {
+        self.pause_if_bookmark_passed(self.seek_start);
     }
 
-    pub(super) fn arrive_since(&mut self, before: SimTime) {
+    pub(super) fn pause_if_bookmark_passed(&mut self, before: SimTime) {
         if !self.playing {
             return;
         }
         let now = self.now();
-        let is_told =
+        let was_passed =
             |mark: &Mark| mark.kind == MarkKind::Bookmark && mark.at > before && mark.at <= now;
-        if self.lesson.is_some() && self.timeline().marks().iter().any(is_told) {
+        if self.lesson.is_some() && self.timeline().marks().iter().any(was_passed) {
             self.playing = false;
         }
         if now >= self.timeline().end() {
@@ -244,87 +251,90 @@ impl Stage {
     }
 
     pub(super) fn stop(&mut self) {
-        self.moves.stepped = false;
-        (self.votes, self.then) = (None, Then::default());
+        self.animation.stepped = false;
+        (self.election, self.on_pause) = (None, OnPause::default());
         self.playing = false;
-        self.glide = None;
-        self.chase = None;
-        self.waited = Span::ZERO;
+        self.fast_forward = None;
+        self.seek = None;
+        self.pending_time = Span::ZERO;
     }
 
     pub(super) fn play(&mut self) {
         if self.now() >= self.timeline().end() {
             self.timeline_mut().seek(SimTime::ZERO);
         }
-        (self.playing, self.then) = (true, Then::Tell);
-        // The first fact comes at once: whoever presses play sees that something plays.
-        self.waited = if self.pace == Pace::Facts { FACT_EVERY } else { Span::ZERO };
+        (self.playing, self.on_pause) = (true, OnPause::ShowPassage);
+        // Show the first fact immediately, as feedback that playback has started.
+        self.pending_time =
+            if self.pace == PlaybackSpeed::Facts { FACT_INTERVAL } else { Span::ZERO };
     }
 
-    pub(super) fn forward(&mut self) {
+    pub(super) fn step_forward(&mut self) {
         self.stop();
-        self.moves.stepped = self.timeline_mut().forward();
+        self.animation.stepped = self.timeline_mut().forward();
     }
 
-    pub(super) fn back(&mut self) {
+    pub(super) fn step_back(&mut self) {
         self.stop();
-        self.moves.stepped = true;
+        self.animation.stepped = true;
         if let Some(step) = self.timeline().cursor().step.checked_sub(1) {
-            self.set_out_to(Goal::Step(step));
+            self.seek_to(Goal::Step(step));
         }
     }
 
     pub(super) fn next_fact(&mut self) {
         self.stop();
-        (self.moves.stepped, self.then) = (true, Then::Ask);
+        (self.animation.stepped, self.on_pause) = (true, OnPause::AskPrediction);
         self.seek_fact();
     }
 
-    /// Sought among what is known, chased beyond it.
+    /// Seeks to the next notable fact, simulating further if none is known yet.
     fn seek_fact(&mut self) {
         match self.next_known_fact() {
-            Some(wanted) => self.set_out_to(Goal::Fact(wanted)),
-            None if self.timeline().is_explored() => self.go_end(),
+            Some(fact) => self.seek_to(Goal::Fact(fact)),
+            None if self.timeline().is_explored() => self.go_to_end(),
             None => {
-                self.left_at = self.now();
-                self.chase = Some(Chase::Fact);
+                self.seek_start = self.now();
+                self.seek = Some(Seek::Fact);
             }
         }
     }
 
-    /// The next interesting fact, as far as was played.
+    /// The next notable fact in the part of the run simulated so far.
     fn next_known_fact(&self) -> Option<FactId> {
-        let known = self.known_seen();
-        let (mut from, all) = (count(self.seen().facts.len()), count(known.facts.len()));
-        let mut wanted = None;
-        while wanted.is_none() && from < all {
-            let to = from.saturating_add(self.fact_page()).min(all);
-            wanted = interesting(known, from, to).into_iter().next();
+        let observation = self.frontier_observation();
+        let (mut from, total) = (
+            saturating_u32(self.observation().facts.len()),
+            saturating_u32(observation.facts.len()),
+        );
+        let mut fact = None;
+        while fact.is_none() && from < total {
+            let to = from.saturating_add(self.fact_batch_size()).min(total);
+            fact = notable_facts(observation, from, to).into_iter().next();
             from = to;
         }
-        wanted
+        fact
     }
 
-    /// Whether a moment lies in what was played.
-    pub(super) fn knows(&self, at: SimTime) -> bool {
+    /// Whether the run has been simulated up to `at`.
+    pub(super) fn is_simulated(&self, at: SimTime) -> bool {
         at <= self.timeline().frontier().at || !self.is_large() && self.timeline().is_explored()
     }
 
-    pub(super) fn go(&mut self, at: SimTime) {
+    pub(super) fn go_to_time(&mut self, at: SimTime) {
         self.stop();
-        self.set_out_to(Goal::Time(at));
+        self.seek_to(Goal::Time(at));
     }
 
-    /// To where a fact has just happened.
-    pub(super) fn go_fact(&mut self, wanted: FactId) {
-        if self.known_seen().facts.get(wanted).is_some() {
+    /// Seeks to just after a fact.
+    pub(super) fn go_to_fact(&mut self, fact: FactId) {
+        if self.frontier_observation().facts.get(fact).is_some() {
             self.stop();
-            self.set_out_to(Goal::Fact(wanted));
+            self.seek_to(Goal::Fact(fact));
         }
     }
 
-    /// Seconds on or back.
-    pub(super) fn go_by(&mut self, seconds: i64) {
+    pub(super) fn skip_seconds(&mut self, seconds: i64) {
         let span = Span::secs(seconds.unsigned_abs());
         let now = self.now();
         let at = if seconds < 0 {
@@ -332,35 +342,37 @@ impl Stage {
         } else {
             now + span
         };
-        self.go(at);
-        self.then = if seconds > 0 { Then::Ask } else { Then::Nothing };
+        self.go_to_time(at);
+        self.on_pause = if seconds > 0 { OnPause::AskPrediction } else { OnPause::Nothing };
     }
 
-    pub(super) fn go_begin(&mut self) {
+    pub(super) fn go_to_start(&mut self) {
         self.stop();
-        self.set_out_to(Goal::Step(0));
+        self.seek_to(Goal::Step(0));
     }
 
-    pub(super) fn go_end(&mut self) {
+    pub(super) fn go_to_end(&mut self) {
         let end = self.timeline().end();
-        self.go(end);
+        self.go_to_time(end);
     }
 
-    /// To a share of the whole, of 10,000.
-    pub(super) fn go_share(&mut self, share: u64) {
+    /// `share` ranges from 0 to 10,000.
+    pub(super) fn go_to_fraction(&mut self, share: u64) {
         let end = self.timeline().end().as_nanos();
         let nanos = u128::from(end) * u128::from(share.min(10_000)) / 10_000;
-        self.go(SimTime::ZERO + Span::nanos(u64::try_from(nanos).unwrap_or(end)));
+        self.go_to_time(SimTime::ZERO + Span::nanos(u64::try_from(nanos).unwrap_or(end)));
     }
 
-    pub(super) fn change_pace(&mut self, by: i64) {
-        self.waited = Span::ZERO;
-        self.glide = None;
-        let (now, mut paces) = (self.pace.hundredths().unwrap_or(0), PACES.iter().copied());
-        self.pace = if by > 0 {
-            Pace::Hundredths(paces.find(|pace| *pace > now).unwrap_or(FASTEST))
+    pub(super) fn change_speed(&mut self, delta: i64) {
+        self.pending_time = Span::ZERO;
+        self.fast_forward = None;
+        let (now, mut speeds) = (self.pace.hundredths().unwrap_or(0), SPEEDS.iter().copied());
+        self.pace = if delta > 0 {
+            PlaybackSpeed::Hundredths(speeds.find(|speed| *speed > now).unwrap_or(MAX_SPEED))
         } else {
-            paces.rfind(|pace| *pace < now).map_or(Pace::Facts, Pace::Hundredths)
+            speeds
+                .rfind(|speed| *speed < now)
+                .map_or(PlaybackSpeed::Facts, PlaybackSpeed::Hundredths)
         };
     }
 
@@ -370,6 +382,6 @@ impl Stage {
     }
 }
 
-pub(super) fn count(of: usize) -> u32 {
-    u32::try_from(of).unwrap_or(u32::MAX)
+pub(super) fn saturating_u32(value: usize) -> u32 {
+    u32::try_from(value).unwrap_or(u32::MAX)
 }

@@ -14,121 +14,116 @@ use crate::scenario::{action_now, action_with_objects, settings};
 use crate::texts::dashboard::general::Say;
 use crate::texts::{Key as _, fold};
 
-use super::incremental_seek::Chase;
-use super::prompt_overlay::{Ask, Item};
+use super::incremental_seek::Seek;
+use super::prompt_overlay::{MenuItem, PromptKind};
 use super::ui_state::UiState;
 use super::{App, Effect, command_palette, goto_parser};
 
-/// What taking a line does.
+/// The action to run when a menu item is selected.
 #[derive(Clone, Debug, PartialEq)]
-pub(super) enum Doing {
-    /// A command.
+pub(super) enum MenuAction {
     Command(Command),
     /// Goes to a step of the guided path.
     LessonStep(usize),
-    /// Goes to a moment.
-    Go(SimTime),
-    /// Does something, in the scenario's words.
-    Act(String),
-    /// Asks further, with the line of input filled.
-    Further(Ask, String),
-    /// Forks: the branch's name, and what is changed.
+    GoTo(SimTime),
+    /// Runs an action written in scenario syntax.
+    RunAction(String),
+    /// Opens another prompt with its input prefilled.
+    OpenPrompt(PromptKind, String),
+    /// Creates a branch with this name and change.
     Fork(String, Box<Change>),
-    /// Stands on a branch.
-    Branch(usize),
-    /// Compares with a moment of this branch.
-    Moment(String, SimTime),
-    /// Compares with another branch.
-    Other(usize),
-    /// Opens an exercise.
-    Sit(String),
-    /// Begins the exercise again.
-    Again,
+    SwitchBranch(usize),
+    /// Compares with another time on this branch.
+    CompareWithTime(String, SimTime),
+    CompareWithBranch(usize),
+    OpenExercise(String),
+    ResetExercise,
     /// Opens one of the learner's files in the editor.
     Edit(String),
-    /// Writes the learner's file anew.
+    /// Overwrites the learner's file.
     Write(String, String),
-    /// Leaves everything as it is.
-    Nothing,
+    Cancel,
 }
 
 impl UiState {
-    /// What the seeds answered.
-    pub(super) fn show_seeds(&mut self, lines: &[SeedLine], words: &str) {
-        const PLACES: u64 = 40;
+    pub(super) fn show_seed_results(&mut self, lines: &[SeedLine], query: &str) {
+        const BAR_WIDTH: u64 = 40;
         let lang = self.look.lang;
-        let Some(stage) = &self.stage else { return };
-        let end = stage.timeline().end().as_nanos().max(1);
+        let Some(session) = &self.session else { return };
+        let end = session.timeline().end().as_nanos().max(1);
         let ascii = self.look.ascii;
         let (yes, no) = if ascii { ('#', '.') } else { ('█', '·') };
-        let shown = lines.iter().map(|line| {
-            let place = |at: SimTime| at.as_nanos().saturating_mul(PLACES) / end;
-            let mut held = Span::ZERO;
-            let mut bar: Vec<char> = (0..PLACES).map(|_| no).collect();
+        let rows = lines.iter().map(|line| {
+            let column_at = |at: SimTime| at.as_nanos().saturating_mul(BAR_WIDTH) / end;
+            let mut total = Span::ZERO;
+            let mut bar: Vec<char> = (0..BAR_WIDTH).map(|_| no).collect();
             for (from, to) in &line.held {
-                held += to.since(*from);
-                for spot in place(*from)..=place(*to).min(PLACES - 1) {
-                    if let Some(cell) = usize::try_from(spot).ok().and_then(|it| bar.get_mut(it)) {
+                total += to.since(*from);
+                for column in column_at(*from)..=column_at(*to).min(BAR_WIDTH - 1) {
+                    if let Some(cell) =
+                        usize::try_from(column).ok().and_then(|index| bar.get_mut(index))
+                    {
                         *cell = yes;
                     }
                 }
             }
             let bar: String = bar.into_iter().collect();
-            let args = [("seed", line.seed.to_string()), ("held", number_format::span(lang, held))];
-            let about = Text::new(Role::Accent, bar)
+            let args =
+                [("seed", line.seed.to_string()), ("held", number_format::span(lang, total))];
+            let description = Text::new(Role::Accent, bar)
                 .and(Role::Plain, format!(" {}", Say::SeedHeld.fill(lang, &args)));
             let name = Say::BranchSeed.fill(lang, &[("seed", line.seed.to_string())]);
-            let doing = Doing::Fork(name.clone(), Box::new(Change::Seed(line.seed)));
-            Item::new(Text::plain(name), about, doing)
+            let action = MenuAction::Fork(name.clone(), Box::new(Change::Seed(line.seed)));
+            MenuItem::new(Text::plain(name), description, action)
         });
-        let items = shown.collect();
-        self.ask_titled(Ask::Branches, words, None, items);
+        let items = rows.collect();
+        self.open_prompt_with_title(PromptKind::Branches, query, None, items);
     }
 }
 
 impl App {
-    /// Enter in the overlay.
-    pub(super) fn take(&mut self) {
+    /// Handles Enter in the overlay.
+    pub(super) fn submit_overlay(&mut self) {
         let Some(overlay) = self.ui.overlay.take() else { return };
-        let item = overlay.item().map(|item: &Item| item.doing.clone());
-        let typed = overlay.typed.trim().to_owned();
-        if typed.is_empty() && matches!(overlay.ask, Ask::Answer(_)) {
-            // Questions follow each other: Enter on an empty line is no answer, and no end.
+        let item = overlay.selected_item().map(|item: &MenuItem| item.action.clone());
+        let input = overlay.typed.trim().to_owned();
+        if input.is_empty() && matches!(overlay.kind, PromptKind::Answer(_)) {
+            // Questions come in sequence, so ignore an empty answer and keep the prompt open.
             self.ui.overlay = Some(overlay);
             return;
         }
-        if overlay.ask == Ask::Palette {
-            match self.spoken(&typed) {
+        if overlay.kind == PromptKind::Palette {
+            match self.run_palette_line(&input) {
                 Ok(true) => return,
                 Ok(false) => {}
-                Err(why) => {
+                Err(error) => {
                     self.ui.overlay = Some(overlay);
-                    self.tell(Role::Bad, why);
+                    self.tell(Role::Bad, error);
                     return;
                 }
             }
         }
-        match (&overlay.ask, item) {
-            (_, Some(doing)) => self.carry_out(doing),
-            (Ask::Text | Ask::Hint | Ask::Filter, None) => {}
-            (_, None) if typed.is_empty() => {}
-            (ask, None) => {
-                let ask = ask.clone();
-                if let Err(why) = self.answered(&ask, &typed) {
-                    // What was typed is not lost: it can be mended.
+        match (&overlay.kind, item) {
+            (_, Some(action)) => self.execute(action),
+            (PromptKind::Text | PromptKind::Hint | PromptKind::Filter, None) => {}
+            (_, None) if input.is_empty() => {}
+            (kind, None) => {
+                let kind = kind.clone();
+                if let Err(error) = self.handle_prompt_input(&kind, &input) {
+                    // Keep the input so that the user can correct it.
                     self.ui.overlay = Some(overlay);
-                    self.tell(Role::Bad, why);
+                    self.tell(Role::Bad, error);
                 }
             }
         }
     }
 
-    /// A command by its whole name, or with its object in one line: `git 60s`, `süzgeç web`,
-    /// `eylem crash(…)`. False when the line is neither.
+    /// Runs a command given by its full name or with an argument: `git 60s`, `süzgeç web`, `eylem crash(…)`.
+    /// Returns false for any other line.
     ///
-    /// Errors: a sentence about what is wrong with the object.
-    fn spoken(&mut self, line: &str) -> Result<bool, String> {
-        if let Some(command) = command_palette::named(line) {
+    /// Errors: the argument is invalid.
+    fn run_palette_line(&mut self, line: &str) -> Result<bool, String> {
+        if let Some(command) = command_palette::find_command_by_name(line) {
             self.command(command);
             return Ok(true);
         }
@@ -145,164 +140,169 @@ impl App {
             self.command(Command::StopServing);
             return Ok(true);
         }
-        if let (Ok(kind), Some(stage)) = (word.parse::<Kind>(), &mut self.ui.stage) {
-            stage.show_kind(kind, rest);
+        if let (Ok(kind), Some(session)) = (word.parse::<Kind>(), &mut self.ui.session) {
+            session.show_kind(kind, rest);
             return Ok(true);
         }
-        let ask = match fold(word).as_str() {
-            "git" | "goto" | "go" => Ask::Goto,
-            "suzgec" | "filter" => Ask::Filter,
-            "eylem" | "do" => Ask::Action,
-            "tohum" | "seed" => Ask::Seed,
-            "kaydet" | "save" => Ask::Save,
-            "sor" | "ask" => Ask::Seeds,
+        let kind = match fold(word).as_str() {
+            "git" | "goto" | "go" => PromptKind::Goto,
+            "suzgec" | "filter" => PromptKind::Filter,
+            "eylem" | "do" => PromptKind::Action,
+            "tohum" | "seed" => PromptKind::Seed,
+            "kaydet" | "save" => PromptKind::Save,
+            "sor" | "ask" => PromptKind::Seeds,
             "ayar" | "set" => match rest.split_once('=') {
-                Some((name, _)) => Ask::Setting(name.trim().to_owned()),
+                Some((name, _)) => PromptKind::Setting(name.trim().to_owned()),
                 None => return Ok(false),
             },
-            "imle" | "mark" => Ask::Mark,
-            // A step of a scenario is known by its bracket.
-            _ if line.contains('(') && self.ui.stage.is_some() => {
-                self.answered(&Ask::Action, line)?;
+            "imle" | "mark" => PromptKind::Mark,
+            // A parenthesis indicates a scenario step.
+            _ if line.contains('(') && self.ui.session.is_some() => {
+                self.handle_prompt_input(&PromptKind::Action, line)?;
                 return Ok(true);
             }
             _ => return Ok(false),
         };
-        if rest.is_empty() || self.ui.stage.is_none() {
+        if rest.is_empty() || self.ui.session.is_none() {
             return Ok(false);
         }
-        let value = match (&ask, rest.split_once('=')) {
-            (Ask::Setting(_), Some((_, value))) => value.trim(),
+        let value = match (&kind, rest.split_once('=')) {
+            (PromptKind::Setting(_), Some((_, value))) => value.trim(),
             _ => rest,
         };
-        self.answered(&ask, value)?;
+        self.handle_prompt_input(&kind, value)?;
         Ok(true)
     }
 
-    /// What is done with a typed answer.
+    /// Handles the text submitted at a prompt.
     ///
-    /// Errors: a sentence about what is wrong with it.
-    fn answered(&mut self, ask: &Ask, typed: &str) -> Result<(), String> {
+    /// Errors: a message that explains why the input is invalid.
+    fn handle_prompt_input(&mut self, kind: &PromptKind, input: &str) -> Result<(), String> {
         let lang = self.ui.look.lang;
-        match ask {
-            Ask::Goto => self.go_to_words(typed),
-            Ask::Action => self.do_words(typed),
-            Ask::Mark => {
-                if let Some(stage) = &mut self.ui.stage {
-                    stage.timeline_mut().set_bookmark(typed);
+        match kind {
+            PromptKind::Goto => self.go_to_query(input),
+            PromptKind::Action => self.run_typed_action(input),
+            PromptKind::Mark => {
+                if let Some(session) = &mut self.ui.session {
+                    session.timeline_mut().set_bookmark(input);
                 }
-                self.tell(Role::Mark, Say::MarkSet.fill(lang, &[("name", typed)]));
+                self.tell(Role::Mark, Say::MarkSet.fill(lang, &[("name", input)]));
                 Ok(())
             }
-            Ask::Seed => {
-                let seed: u64 = typed.parse().map_err(|_| Say::NoSeed.text(lang).to_owned())?;
-                let name = Say::BranchSeed.fill(lang, &[("seed", typed)]);
+            PromptKind::Seed => {
+                let seed: u64 = input.parse().map_err(|_| Say::NoSeed.text(lang).to_owned())?;
+                let name = Say::BranchSeed.fill(lang, &[("seed", input)]);
                 self.ui.fork(name, Change::Seed(seed))
             }
-            Ask::Setting(name) => self.ui.fork_setting(name, typed),
-            Ask::Seeds => self.over_seeds(typed),
-            Ask::Save => {
-                let Some(stage) = &self.ui.stage else { return Ok(()) };
-                if !stage.is_changed() {
+            PromptKind::Setting(name) => self.ui.fork_with_setting(name, input),
+            PromptKind::Seeds => self.query_across_seeds(input),
+            PromptKind::Save => {
+                let Some(session) = &self.ui.session else { return Ok(()) };
+                if !session.is_changed() {
                     return Err(self.words().text(Say::NothingToSave));
                 }
-                if portable(typed).split('/').any(|part| part == "..") {
+                if portable(input).split('/').any(|part| part == "..") {
                     return Err(Say::NoFolderAbove.text(lang).to_owned());
                 }
-                let text = self.session(typed);
+                let text = self.session(input);
                 let text = text.ok_or_else(|| Say::NoScenarioText.text(lang).to_owned())?;
-                self.ui.effects.push(Effect::Save { name: typed.to_owned(), text });
+                self.ui.effects.push(Effect::Save { name: input.to_owned(), text });
                 Ok(())
             }
-            Ask::Filter => {
-                if let Some(stage) = &mut self.ui.stage {
-                    typed.clone_into(&mut stage.pane().filter.text);
+            PromptKind::Filter => {
+                if let Some(session) = &mut self.ui.session {
+                    input.clone_into(&mut session.focused_pane_mut().filter.text);
                 }
                 Ok(())
             }
-            Ask::Answer(name) => self.exercises.answer_question(&mut self.ui, name, typed),
-            Ask::Bet(name) => self.ui.bet(name, typed),
-            Ask::Palette => Err(Say::NoSuchCommand.fill(lang, &[("word", typed)])),
-            Ask::Help
-            | Ask::Text
-            | Ask::Hint
-            | Ask::Menu
-            | Ask::Marks
-            | Ask::Fork
-            | Ask::Settings
-            | Ask::Compare
-            | Ask::Exercises
-            | Ask::Again
-            | Ask::Branches => Err(Say::NothingFits.fill(lang, &[("word", typed)])),
+            PromptKind::Answer(name) => self.exercises.answer_question(&mut self.ui, name, input),
+            PromptKind::Prediction(name) => self.ui.submit_prediction(name, input),
+            PromptKind::Palette => Err(Say::NoSuchCommand.fill(lang, &[("word", input)])),
+            PromptKind::Help
+            | PromptKind::Text
+            | PromptKind::Hint
+            | PromptKind::Menu
+            | PromptKind::Marks
+            | PromptKind::Fork
+            | PromptKind::Settings
+            | PromptKind::Compare
+            | PromptKind::Exercises
+            | PromptKind::ConfirmReset
+            | PromptKind::Branches => Err(Say::NothingFits.fill(lang, &[("word", input)])),
         }
     }
 
-    fn carry_out(&mut self, doing: Doing) {
-        let done = match doing {
-            Doing::Command(command) => {
+    fn execute(&mut self, action: MenuAction) {
+        let result = match action {
+            MenuAction::Command(command) => {
                 self.command(command);
                 Ok(())
             }
-            Doing::Go(at) => {
-                if let Some(stage) = &mut self.ui.stage {
-                    stage.go(at);
+            MenuAction::GoTo(at) => {
+                if let Some(session) = &mut self.ui.session {
+                    session.go_to_time(at);
                 }
                 Ok(())
             }
-            Doing::Act(words) => self.do_words(&words),
-            Doing::Further(ask, typed) => {
-                self.ask_further(ask, typed);
+            MenuAction::RunAction(source) => self.run_typed_action(&source),
+            MenuAction::OpenPrompt(kind, input) => {
+                self.open_follow_up_prompt(kind, input);
                 Ok(())
             }
-            Doing::Fork(name, change) => self.ui.fork(name, *change),
-            Doing::Branch(number) => {
-                self.ui.stand_on(number);
+            MenuAction::Fork(name, change) => self.ui.fork(name, *change),
+            MenuAction::SwitchBranch(number) => {
+                self.ui.switch_to_branch(number);
                 Ok(())
             }
-            Doing::Moment(name, at) => {
+            MenuAction::CompareWithTime(name, at) => {
                 self.ui.compare_with_moment(&name, at);
                 Ok(())
             }
-            Doing::Other(number) => {
+            MenuAction::CompareWithBranch(number) => {
                 self.ui.compare_with_branch(number);
                 Ok(())
             }
-            Doing::Sit(id) if self.ui.warned() => {
-                // The list stays open at hand: the key again goes there.
-                self.exercises.ask_exercises(&mut self.ui);
+            MenuAction::OpenExercise(id) if self.ui.warn_if_unsaved() => {
+                // Reopen the list so that the user can confirm by selecting again.
+                self.exercises.open_exercise_list(&mut self.ui);
                 drop(id);
                 Ok(())
             }
-            Doing::Sit(id) => self.sit(&id),
-            Doing::Again => {
+            MenuAction::OpenExercise(id) => self.sit(&id),
+            MenuAction::ResetExercise => {
                 self.ui.effects.push(Effect::Again);
                 Ok(())
             }
-            Doing::Edit(file) => {
+            MenuAction::Edit(file) => {
                 self.ui.effects.push(Effect::Edit(file));
                 Ok(())
             }
-            Doing::Write(file, text) => {
+            MenuAction::Write(file, text) => {
                 self.ui.effects.push(Effect::Write { file, text });
                 Ok(())
             }
-            Doing::LessonStep(step) => {
+            MenuAction::LessonStep(step) => {
                 self.with_lessons(|lessons, cx| lessons.open_step(cx, step));
                 Ok(())
             }
-            Doing::Nothing => Ok(()),
+            MenuAction::Cancel => Ok(()),
         };
-        if let Err(why) = done {
-            self.tell(Role::Bad, why);
+        if let Err(error) = result {
+            self.tell(Role::Bad, error);
         }
     }
 
-    fn ask_further(&mut self, ask: Ask, typed: String) {
-        match ask {
-            Ask::Settings => self.ui.ask_settings(),
-            Ask::Setting(name) => {
+    fn open_follow_up_prompt(&mut self, kind: PromptKind, input: String) {
+        match kind {
+            PromptKind::Settings => self.ui.open_settings_menu(),
+            PromptKind::Setting(name) => {
                 let label = Say::ValueLabel.text(self.ui.look.lang);
-                self.ui.ask_titled(Ask::Setting(name.clone()), &name, Some(label), Vec::new());
+                self.ui.open_prompt_with_title(
+                    PromptKind::Setting(name.clone()),
+                    &name,
+                    Some(label),
+                    Vec::new(),
+                );
                 if let (Ok(setting), Some(overlay)) = (settings::find(&name), &mut self.ui.overlay)
                 {
                     let args = [
@@ -312,97 +312,107 @@ impl App {
                     let text = Say::DefaultIs.fill(self.ui.look.lang, &args);
                     overlay.text = vec![Text::new(Role::Faint, text)];
                 }
-                self.ui.prefill(typed);
+                self.ui.prefill(input);
             }
-            Ask::Seed => self.ui.ask(Ask::Seed, Say::SeedTitle, Some(Say::SeedLabel), Vec::new()),
-            Ask::Action => {
-                self.ui.ask(Ask::Action, Say::ActionTitle, Some(Say::ActionLabel), Vec::new());
-                self.ui.explain(Say::ActionHow);
-                self.ui.prefill(typed);
+            PromptKind::Seed => self.ui.open_prompt(
+                PromptKind::Seed,
+                Say::SeedTitle,
+                Some(Say::SeedLabel),
+                Vec::new(),
+            ),
+            PromptKind::Action => {
+                self.ui.open_prompt(
+                    PromptKind::Action,
+                    Say::ActionTitle,
+                    Some(Say::ActionLabel),
+                    Vec::new(),
+                );
+                self.ui.set_prompt_help(Say::ActionHow);
+                self.ui.prefill(input);
             }
-            Ask::Palette
-            | Ask::Help
-            | Ask::Text
-            | Ask::Hint
-            | Ask::Goto
-            | Ask::Filter
-            | Ask::Menu
-            | Ask::Mark
-            | Ask::Marks
-            | Ask::Fork
-            | Ask::Compare
-            | Ask::Branches
-            | Ask::Seeds
-            | Ask::Exercises
-            | Ask::Again
-            | Ask::Answer(_)
-            | Ask::Bet(_)
-            | Ask::Save => {}
+            PromptKind::Palette
+            | PromptKind::Help
+            | PromptKind::Text
+            | PromptKind::Hint
+            | PromptKind::Goto
+            | PromptKind::Filter
+            | PromptKind::Menu
+            | PromptKind::Mark
+            | PromptKind::Marks
+            | PromptKind::Fork
+            | PromptKind::Compare
+            | PromptKind::Branches
+            | PromptKind::Seeds
+            | PromptKind::Exercises
+            | PromptKind::ConfirmReset
+            | PromptKind::Answer(_)
+            | PromptKind::Prediction(_)
+            | PromptKind::Save => {}
         }
     }
 
-    /// Does something at the cursor; the plan as it was stays as a branch of its own.
-    fn do_words(&mut self, words: &str) -> Result<(), String> {
+    /// Runs an action at the cursor. The original run is kept as a separate branch.
+    fn run_typed_action(&mut self, source: &str) -> Result<(), String> {
         let lang = self.ui.look.lang;
-        let Some(stage) = &self.ui.stage else { return Ok(()) };
-        let action = action_now(words, &stage.as_it_is(), lang)?;
-        if has_comment(words) {
+        let Some(session) = &self.ui.session else { return Ok(()) };
+        let action = action_now(source, &session.current_cluster_state(), lang)?;
+        if has_comment(source) {
             return Err(Say::NoCommentHere.text(lang).to_owned());
         }
         if matches!(action, Action::Apply(_)) {
-            self.ui.effects.push(Effect::Apply(words.to_owned()));
+            self.ui.effects.push(Effect::Apply(source.to_owned()));
             return Ok(());
         }
-        self.act(UserAction::new(action, words))
+        self.apply_user_action(UserAction::new(action, source))
     }
 
-    /// Applies what an `apply` names, as [`Effect::Apply`] asks; what is wrong with it is told.
-    pub fn apply(&mut self, words: &str, sources: &dyn Sources) {
+    /// Executes the `apply` action requested by [`Effect::Apply`]. Errors are shown as a notice.
+    pub fn apply(&mut self, source: &str, sources: &dyn Sources) {
         let lang = self.ui.look.lang;
-        let Some(stage) = &self.ui.stage else { return };
-        let done = action_with_objects(words, &stage.name, sources, lang);
-        let done = done.and_then(|(action, objects)| {
-            self.act(UserAction { objects, ..UserAction::new(action, words) })
+        let Some(session) = &self.ui.session else { return };
+        let result = action_with_objects(source, &session.name, sources, lang);
+        let result = result.and_then(|(action, objects)| {
+            self.apply_user_action(UserAction { objects, ..UserAction::new(action, source) })
         });
-        if let Err(why) = done {
-            self.tell(Role::Bad, why);
+        if let Err(error) = result {
+            self.tell(Role::Bad, error);
         }
     }
 
-    fn act(&mut self, action: UserAction) -> Result<(), String> {
-        if self.exercises.refuses_in_incident(&mut self.ui, Command::Menu) {
+    fn apply_user_action(&mut self, action: UserAction) -> Result<(), String> {
+        if self.exercises.reject_if_forbidden_in_incident(&mut self.ui, Command::Menu) {
             return Ok(());
         }
-        let Some(stage) = &mut self.ui.stage else { return Ok(()) };
-        stage.stop();
-        let (at, words) = (stage.now(), action.words.clone());
-        self.exercises.offer_to_write(&mut self.ui, at, &action);
-        let Some(stage) = &mut self.ui.stage else { return Ok(()) };
-        if stage.branches[stage.current].given.is_some() {
-            return self.ui.fork(words, Change::Act(Box::new(action)));
+        let Some(session) = &mut self.ui.session else { return Ok(()) };
+        session.stop();
+        let (at, source) = (session.now(), action.words.clone());
+        self.exercises.offer_to_save_action(&mut self.ui, at, &action);
+        let Some(session) = &mut self.ui.session else { return Ok(()) };
+        if session.branches[session.current].origin.is_some() {
+            return self.ui.fork(source, Change::Act(Box::new(action)));
         }
-        stage.saved = false;
-        stage.timeline_mut().act(action);
-        self.tell(Role::Act, Say::Did.fill(self.ui.look.lang, &[("words", words)]));
+        session.saved = false;
+        session.timeline_mut().act(action);
+        self.tell(Role::Act, Say::Did.fill(self.ui.look.lang, &[("words", source)]));
         Ok(())
     }
 
-    /// One question over twenty seeds, each as a line of time.
-    fn over_seeds(&mut self, words: &str) -> Result<(), String> {
+    /// Evaluates a predicate on 20 seeds and shows a timeline for each.
+    fn query_across_seeds(&mut self, query: &str) -> Result<(), String> {
         const SEEDS: u64 = 20;
         let lang = self.ui.look.lang;
-        let chosen = self.chosen();
-        let Some(stage) = &mut self.ui.stage else { return Ok(()) };
-        if stage.is_large() {
+        let selected = self.selected_target();
+        let Some(session) = &mut self.ui.session else { return Ok(()) };
+        if session.is_large() {
             return Err(Say::TooLargeForSeeds.text(lang).to_owned());
         }
-        let predicate = goto_parser::predicate(words, chosen.as_ref(), lang)?;
-        stage.stop();
-        let run = stage.timeline().run();
+        let predicate = goto_parser::parse_predicate(query, selected.as_ref(), lang)?;
+        session.stop();
+        let run = session.timeline().run();
         let first = run.plan().seed;
         let runs = RunsBySeed::begin(run, &predicate, first..=first.saturating_add(SEEDS - 1));
-        let told = stage.set_out(Chase::Seeds(Box::new(runs), words.to_owned()));
-        self.ui.hear(told);
+        let update = session.start_seek(Seek::Seeds(Box::new(runs), query.to_owned()));
+        self.ui.apply_update(update);
         Ok(())
     }
 }

@@ -1,12 +1,13 @@
 //! The prompt overlay: an input line with a list of choices, or a text to read.
 //!
-//! What is typed narrows the list; Enter takes the chosen line, or what was typed where the
-//! question wants a text of its own.
+//! Typing filters the list. Enter submits the selected item, or the input if the prompt accepts free text.
 
 use crate::dashboard::default_key_bindings::Command;
-use crate::dashboard::key_press::{Key, Press};
-use crate::dashboard::page_model::{Block, Column, Page, Role, Row, Table, Target, Text, Tier};
-use crate::dashboard::selectable_lines::Stop;
+use crate::dashboard::key_press::{Key, KeyPress};
+use crate::dashboard::page_model::{
+    Block, Column, Page, PageRow, Role, SizeTier, Table, Target, Text,
+};
+use crate::dashboard::selectable_lines::LineSelection;
 use crate::kernel::SimTime;
 use crate::lab::MarkKind;
 use crate::narration::fact_sentence::target_words;
@@ -16,187 +17,173 @@ use crate::texts::{Key as _, fold};
 
 use super::App;
 use super::goto_parser::mark_name;
-use super::prompt_actions::Doing;
+use super::prompt_actions::MenuAction;
 use super::ui_state::UiState;
 
-/// What is asked.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(super) enum Ask {
-    /// Any command.
+pub(super) enum PromptKind {
     Palette,
-    /// The keys; Enter does what the line says.
+    /// The list of key bindings. Enter runs the selected command.
     Help,
-    /// A text to read.
+    /// Read-only text.
     Text,
-    /// The rungs of an exercise's hint; the key that opened it shows one more.
+    /// An exercise's hints. Pressing the hint key again reveals the next level.
     Hint,
-    /// Where to go.
     Goto,
-    /// What is let through.
     Filter,
-    /// What to do to something.
+    /// The actions available for the selection.
     Menu,
-    /// An action in the scenario's words.
+    /// An action in scenario syntax.
     Action,
     /// A bookmark's name.
     Mark,
     /// A bookmark to go to.
     Marks,
-    /// What shall be otherwise in another future.
+    /// The change to make in a new branch.
     Fork,
-    /// Which flag shall have another value.
+    /// The flag to override.
     Settings,
     /// The value of this flag.
     Setting(String),
-    /// Another seed.
     Seed,
-    /// What to compare with.
     Compare,
-    /// Which branch to stand on.
     Branches,
-    /// What is asked of many seeds.
+    /// A predicate to evaluate across seeds.
     Seeds,
-    /// Where to write the session.
+    /// The file name for saving the session.
     Save,
-    /// Which exercise.
     Exercises,
-    /// Whether to begin it again.
-    Again,
-    /// The answer to the question of this name.
+    ConfirmReset,
+    /// The answer to the named question.
     Answer(String),
-    /// How long it takes until this bookmark comes.
-    Bet(String),
+    /// The predicted delay until the named bookmark.
+    Prediction(String),
 }
 
-impl Ask {
-    /// Whether it is read only.
+impl PromptKind {
+    /// Whether the overlay is read-only.
     pub(super) fn is_text(&self) -> bool {
-        matches!(self, Ask::Text | Ask::Hint)
+        matches!(self, PromptKind::Text | PromptKind::Hint)
     }
 
-    /// Whether what was typed is itself an answer.
-    fn takes_text(&self) -> bool {
+    fn accepts_free_text(&self) -> bool {
         match self {
-            Ask::Goto
-            | Ask::Filter
-            | Ask::Action
-            | Ask::Mark
-            | Ask::Setting(_)
-            | Ask::Seed
-            | Ask::Seeds
-            | Ask::Save
-            | Ask::Answer(_)
-            | Ask::Bet(_)
-            | Ask::Palette => true,
-            Ask::Help
-            | Ask::Text
-            | Ask::Hint
-            | Ask::Menu
-            | Ask::Marks
-            | Ask::Fork
-            | Ask::Settings
-            | Ask::Compare
-            | Ask::Exercises
-            | Ask::Again
-            | Ask::Branches => false,
+            PromptKind::Goto
+            | PromptKind::Filter
+            | PromptKind::Action
+            | PromptKind::Mark
+            | PromptKind::Setting(_)
+            | PromptKind::Seed
+            | PromptKind::Seeds
+            | PromptKind::Save
+            | PromptKind::Answer(_)
+            | PromptKind::Prediction(_)
+            | PromptKind::Palette => true,
+            PromptKind::Help
+            | PromptKind::Text
+            | PromptKind::Hint
+            | PromptKind::Menu
+            | PromptKind::Marks
+            | PromptKind::Fork
+            | PromptKind::Settings
+            | PromptKind::Compare
+            | PromptKind::Exercises
+            | PromptKind::ConfirmReset
+            | PromptKind::Branches => false,
         }
     }
 }
 
-/// Lines that a page of a list skips.
-const PAGE: usize = 10;
+/// The number of rows that PageUp and PageDown move.
+const PAGE_ROWS: usize = 10;
 
-/// A line to choose.
 #[derive(Clone, Debug)]
-pub(super) struct Item {
-    /// What stands on it: key or name, and what it means.
-    pub(super) words: [Text; 2],
-    /// What is done when it is taken.
-    pub(super) doing: Doing,
+pub(super) struct MenuItem {
+    /// The key or name, and the description.
+    pub(super) columns: [Text; 2],
+    pub(super) action: MenuAction,
 }
 
-impl Item {
-    pub(super) fn new(name: Text, about: Text, doing: Doing) -> Item {
-        Item { words: [name, about], doing }
+impl MenuItem {
+    pub(super) fn new(name: Text, description: Text, action: MenuAction) -> MenuItem {
+        MenuItem { columns: [name, description], action }
     }
 
-    fn letters(&self) -> String {
-        fold(&format!("{} {}", self.words[0].letters(), self.words[1].letters()))
+    fn search_text(&self) -> String {
+        fold(&format!("{} {}", self.columns[0].letters(), self.columns[1].letters()))
     }
 }
 
-/// The overlay.
 #[derive(Clone, Debug)]
-pub(super) struct Overlay {
-    pub(super) ask: Ask,
+pub(super) struct PromptOverlay {
+    pub(super) kind: PromptKind,
     pub(super) title: String,
-    /// What stands before the line of input; none where nothing is typed.
+    /// The label of the input line. `None` if there is no input line.
     pub(super) label: Option<String>,
     pub(super) typed: String,
-    pub(super) items: Vec<Item>,
-    /// The chosen one of those that fit; none before the reader moves.
-    pub(super) chosen: Option<usize>,
-    /// A text above the list.
+    pub(super) items: Vec<MenuItem>,
+    /// An index into the matching items. `None` until the user moves the selection.
+    pub(super) selected: Option<usize>,
+    /// Text shown above the list.
     pub(super) text: Vec<Text>,
-    /// The filter as it was, for who leaves the question.
-    pub(super) before: String,
+    /// The filter to restore on cancel.
+    pub(super) original_filter: String,
 }
 
-impl Overlay {
-    /// The items that fit what was typed, with their numbers.
-    pub(super) fn fitting(&self) -> Vec<(usize, &Item)> {
+impl PromptOverlay {
+    /// The items that match the input, with their indices.
+    pub(super) fn matching_items(&self) -> Vec<(usize, &MenuItem)> {
         let words: Vec<String> = self.typed.split_whitespace().map(fold).collect();
-        // A free text does not empty the list of suggestions with every further word of it.
-        let words = if self.ask == Ask::Filter { Vec::new() } else { words };
-        let fits = |item: &Item| {
-            let letters = item.letters();
-            words.iter().all(|word| letters.contains(word.as_str()))
+        // A filter is free text, so it does not narrow the suggestions.
+        let words = if self.kind == PromptKind::Filter { Vec::new() } else { words };
+        let matches = |item: &MenuItem| {
+            let text = item.search_text();
+            words.iter().all(|word| text.contains(word.as_str()))
         };
-        self.items.iter().enumerate().filter(|(_, item)| fits(item)).collect()
+        self.items.iter().enumerate().filter(|(_, item)| matches(item)).collect()
     }
 
-    /// Whether it asks about what is seen: that is not covered.
-    pub(super) fn is_low(&self) -> bool {
-        matches!(self.ask, Ask::Bet(_))
+    /// A prompt about the current view must not cover it.
+    pub(super) fn is_docked_at_bottom(&self) -> bool {
+        matches!(self.kind, PromptKind::Prediction(_))
     }
 
-    /// The chosen item.
-    pub(super) fn item(&self) -> Option<&Item> {
-        self.items.get(self.number()?)
+    pub(super) fn selected_item(&self) -> Option<&MenuItem> {
+        self.items.get(self.selected_index()?)
     }
 
-    /// In the palette the first fitting command is meant, even when nothing was chosen.
-    fn only_names(&self) -> bool {
-        self.ask == Ask::Palette || self.ask == Ask::Goto && self.typed.is_empty()
+    /// Whether Enter picks the first match when nothing is selected.
+    fn defaults_to_first_item(&self) -> bool {
+        self.kind == PromptKind::Palette || self.kind == PromptKind::Goto && self.typed.is_empty()
     }
 
-    /// The number of the item that is chosen, for the page.
-    fn number(&self) -> Option<usize> {
-        let fitting = self.fitting();
-        let place = match self.chosen {
-            Some(place) => place.min(fitting.len().saturating_sub(1)),
-            None if self.ask.takes_text() && !self.only_names() => return None,
+    /// The index of the selected item in `items`.
+    fn selected_index(&self) -> Option<usize> {
+        let matching = self.matching_items();
+        let index = match self.selected {
+            Some(index) => index.min(matching.len().saturating_sub(1)),
+            None if self.kind.accepts_free_text() && !self.defaults_to_first_item() => return None,
             None => 0,
         };
-        fitting.get(place).map(|(number, _)| *number)
+        matching.get(index).map(|(number, _)| *number)
     }
 
-    /// What is seen of it.
-    pub(super) fn page(&self, empty: &str) -> (Page, Option<Stop>) {
+    /// Builds the overlay's page and selection.
+    pub(super) fn page(&self, empty: &str) -> (Page, Option<LineSelection>) {
         let mut blocks = Vec::new();
         if !self.text.is_empty() {
             blocks.push(Block::Prose(self.text.clone()));
         }
-        let fitting = self.fitting();
+        let matching = self.matching_items();
         if !self.items.is_empty() {
-            let rows = fitting.iter().map(|(number, item)| Row {
-                target: Some(target(*number)),
-                cells: item.words.to_vec(),
+            let rows = matching.iter().map(|(number, item)| PageRow {
+                target: Some(item_target(*number)),
+                cells: item.columns.to_vec(),
                 now: false,
             });
             let column = |share: u16| Column {
                 head: String::new(),
-                from: Tier::Small,
+                from: SizeTier::Small,
                 least: 8,
                 share,
                 right: false,
@@ -205,214 +192,231 @@ impl Overlay {
             blocks.push(Block::Table(Table { columns, rows, empty: empty.to_owned() }));
         }
         let page = Page { title: Text::new(Role::Title, self.title.as_str()), blocks };
-        let chosen = if self.ask.is_text() {
-            Some(Stop::Line(0, self.chosen.unwrap_or(0)))
+        let selected = if self.kind.is_text() {
+            Some(LineSelection::Line(0, self.selected.unwrap_or(0)))
         } else {
-            self.number().map(|number| Stop::On(target(number)))
+            self.selected_index().map(|number| LineSelection::On(item_target(number)))
         };
-        (page, chosen)
+        (page, selected)
     }
 }
 
-fn target(number: usize) -> Target {
+fn item_target(number: usize) -> Target {
     Target::Named(format!("item/{number}"))
 }
 
 impl UiState {
     /// Opens an overlay with a list.
-    pub(super) fn ask(&mut self, ask: Ask, title: Say, label: Option<Say>, items: Vec<Item>) {
+    pub(super) fn open_prompt(
+        &mut self,
+        kind: PromptKind,
+        title: Say,
+        label: Option<Say>,
+        items: Vec<MenuItem>,
+    ) {
         let lang = self.look.lang;
         let label = label.map(|label| label.text(lang));
-        self.ask_titled(ask, title.text(lang), label, items);
+        self.open_prompt_with_title(kind, title.text(lang), label, items);
     }
 
-    /// The same with words that stand in no table of this room, or that name what is asked about.
-    pub(super) fn ask_titled(
+    /// Like `open_prompt`, with an arbitrary title and label.
+    pub(super) fn open_prompt_with_title(
         &mut self,
-        ask: Ask,
+        kind: PromptKind,
         title: &str,
         label: Option<&str>,
-        items: Vec<Item>,
+        items: Vec<MenuItem>,
     ) {
-        self.overlay = Some(Overlay {
-            ask,
+        self.overlay = Some(PromptOverlay {
+            kind,
             title: title.to_owned(),
             label: label.map(str::to_owned),
             typed: String::new(),
             items,
-            chosen: None,
+            selected: None,
             text: Vec::new(),
-            before: String::new(),
+            original_filter: String::new(),
         });
     }
 
-    /// Opens a text to read.
-    pub(super) fn show_text(&mut self, ask: Ask, title: &str, text: &str) {
-        self.ask_titled(ask, title, None, Vec::new());
+    /// Opens a read-only text overlay.
+    pub(super) fn show_text(&mut self, kind: PromptKind, title: &str, text: &str) {
+        self.open_prompt_with_title(kind, title, None, Vec::new());
         if let Some(overlay) = &mut self.overlay {
             overlay.text = text.lines().map(Text::plain).collect();
         }
     }
 
-    /// Leaves the question; a filter is as it was before.
-    fn leave(&mut self) {
+    /// Closes the prompt and restores the previous filter.
+    fn cancel_overlay(&mut self) {
         let Some(overlay) = self.overlay.take() else { return };
-        if let (Ask::Filter, Some(stage)) = (&overlay.ask, &mut self.stage) {
-            stage.pane().filter.text = overlay.before;
+        if let (PromptKind::Filter, Some(session)) = (&overlay.kind, &mut self.session) {
+            session.focused_pane_mut().filter.text = overlay.original_filter;
         }
     }
 
-    /// A filter works while it is typed.
-    fn filter_lives(&mut self) {
+    /// Applies the filter as the user types.
+    fn apply_live_filter(&mut self) {
         let Some(overlay) = &self.overlay else { return };
-        if overlay.ask == Ask::Filter {
+        if overlay.kind == PromptKind::Filter {
             let text = overlay.typed.clone();
-            if let Some(stage) = &mut self.stage {
-                stage.pane().filter.text = text;
+            if let Some(session) = &mut self.session {
+                session.focused_pane_mut().filter.text = text;
             }
         }
     }
 
-    /// The line of input, filled.
     pub(super) fn prefill(&mut self, typed: impl Into<String>) {
         if let Some(overlay) = &mut self.overlay {
             overlay.typed = typed.into();
         }
     }
 
-    pub(super) fn ask_filter(&mut self) {
-        let Some(stage) = &mut self.stage else { return };
-        let text = stage.pane().filter.text.clone();
-        self.ask(Ask::Filter, Say::FilterTitle, Some(Say::FilterLabel), Vec::new());
+    pub(super) fn open_filter_prompt(&mut self) {
+        let Some(session) = &mut self.session else { return };
+        let text = session.focused_pane_mut().filter.text.clone();
+        self.open_prompt(PromptKind::Filter, Say::FilterTitle, Some(Say::FilterLabel), Vec::new());
         if let Some(overlay) = &mut self.overlay {
-            overlay.before.clone_from(&text);
+            overlay.original_filter.clone_from(&text);
         }
         self.prefill(text);
-        self.explain(Say::FilterHow);
+        self.set_prompt_help(Say::FilterHow);
     }
 
-    /// A sentence above the list.
-    pub(super) fn explain(&mut self, say: Say) {
-        let text = self.words().text(say);
+    /// Shows help text above the list.
+    pub(super) fn set_prompt_help(&mut self, message: Say) {
+        let text = self.words().text(message);
         if let Some(overlay) = &mut self.overlay {
             overlay.text = text.lines().map(|line| Text::new(Role::Faint, line)).collect();
         }
     }
 
-    pub(super) fn ask_goto(&mut self) {
-        let items = self.moments();
-        self.ask(Ask::Goto, Say::GotoTitle, Some(Say::GotoLabel), items);
-        self.explain(Say::GotoHow);
-        // The frame shows neither the step nor the seed; here is where they are needed.
-        if let (Some(stage), Some(overlay)) = (&self.stage, &mut self.overlay) {
-            let (run, lang) = (stage.timeline().run(), self.look.lang);
+    pub(super) fn open_goto_prompt(&mut self) {
+        let items = self.mark_items();
+        self.open_prompt(PromptKind::Goto, Say::GotoTitle, Some(Say::GotoLabel), items);
+        self.set_prompt_help(Say::GotoHow);
+        // The frame shows neither the step nor the seed, so add them to the title.
+        if let (Some(session), Some(overlay)) = (&self.session, &mut self.overlay) {
+            let (run, lang) = (session.timeline().run(), self.look.lang);
             let step = Say::TopStep.fill(lang, &[("step", run.steps().to_string())]);
             let seed = Say::TopSeed.fill(lang, &[("seed", run.sim().seed().to_string())]);
             overlay.title = format!("{} · {step} · {seed}", overlay.title);
         }
     }
 
-    pub(super) fn ask_mark(&mut self) {
-        self.ask(Ask::Mark, Say::MarkTitle, Some(Say::MarkLabel), Vec::new());
+    pub(super) fn open_bookmark_prompt(&mut self) {
+        self.open_prompt(PromptKind::Mark, Say::MarkTitle, Some(Say::MarkLabel), Vec::new());
     }
 
-    pub(super) fn ask_marks(&mut self) {
-        let items = self.moments();
-        let none = items.is_empty();
-        self.ask(Ask::Marks, Say::MarksTitle, Some(Say::NarrowLabel), items);
-        if none {
-            self.explain(Say::NoMarks);
+    pub(super) fn open_bookmark_list(&mut self) {
+        let items = self.mark_items();
+        let is_empty = items.is_empty();
+        self.open_prompt(PromptKind::Marks, Say::MarksTitle, Some(Say::NarrowLabel), items);
+        if is_empty {
+            self.set_prompt_help(Say::NoMarks);
         }
     }
 
-    /// The marks of the timeline, as lines to choose.
-    fn moments(&self) -> Vec<Item> {
+    /// The timeline's marks as menu items.
+    fn mark_items(&self) -> Vec<MenuItem> {
         let (lang, ascii) = (self.look.lang, self.look.ascii);
-        let Some(stage) = &self.stage else { return Vec::new() };
-        let marks = stage.told_marks();
+        let Some(session) = &self.session else { return Vec::new() };
+        let marks = session.visible_marks();
         let item = |mark: &crate::lab::Mark| {
             let role = match mark.kind {
                 MarkKind::Step => Role::Warning,
                 MarkKind::Bookmark | MarkKind::Own => Role::Mark,
                 MarkKind::Action => Role::Act,
             };
-            // A step without a note says at least to whom it happens.
-            let more = match mark.note.as_str() {
+            // For a step without a note, show its target.
+            let detail = match mark.note.as_str() {
                 "" => target_words(&mark.whom, lang),
                 note => note.to_owned(),
             };
-            let about = Text::state(role, mark_name(mark, lang), ascii)
-                .and(Role::Faint, if more.is_empty() { "" } else { "  " })
-                .and(Role::Plain, more);
-            Item::new(Text::plain(number_format::moment(lang, mark.at)), about, Doing::Go(mark.at))
+            let description = Text::state(role, mark_name(mark, lang), ascii)
+                .and(Role::Faint, if detail.is_empty() { "" } else { "  " })
+                .and(Role::Plain, detail);
+            MenuItem::new(
+                Text::plain(number_format::moment(lang, mark.at)),
+                description,
+                MenuAction::GoTo(mark.at),
+            )
         };
         marks.iter().map(item).collect()
     }
 
-    pub(super) fn ask_save(&mut self) {
+    pub(super) fn open_save_prompt(&mut self) {
         let lang = self.look.lang;
-        let Some(stage) = &self.stage else { return };
-        if !stage.is_changed() {
+        let Some(session) = &self.session else { return };
+        if !session.is_changed() {
             self.tell(Role::Unknown, self.words().text(Say::NothingToSave));
             return;
         }
-        if stage.branches[stage.current].text.is_none() {
+        if session.branches[session.current].text.is_none() {
             self.tell(Role::Unknown, Say::NoScenarioText.text(lang));
             return;
         }
-        let name = format!("{}-oturum.ron", super::open_scenario_state::short_name(&stage.name));
-        self.ask(Ask::Save, Say::SaveTitle, Some(Say::SaveLabel), Vec::new());
+        let name = format!("{}-oturum.ron", super::open_scenario_state::short_name(&session.name));
+        self.open_prompt(PromptKind::Save, Say::SaveTitle, Some(Say::SaveLabel), Vec::new());
         self.prefill(name);
     }
 
-    pub(super) fn ask_seeds(&mut self) {
-        if self.stage.as_ref().is_some_and(|stage| stage.is_large()) {
+    pub(super) fn open_seeds_prompt(&mut self) {
+        if self.session.as_ref().is_some_and(|session| session.is_large()) {
             self.tell(Role::Unknown, Say::TooLargeForSeeds.text(self.look.lang));
             return;
         }
-        self.ask(Ask::Seeds, Say::SeedsTitle, Some(Say::SeedsLabel), Vec::new());
-        self.explain(Say::SeedsHow);
+        self.open_prompt(PromptKind::Seeds, Say::SeedsTitle, Some(Say::SeedsLabel), Vec::new());
+        self.set_prompt_help(Say::SeedsHow);
     }
 
-    /// The moment of the cursor in words.
-    pub(super) fn now_words(&self) -> String {
-        let now = self.stage.as_ref().map_or(SimTime::ZERO, |stage| stage.now());
+    pub(super) fn format_current_time(&self) -> String {
+        let now = self.session.as_ref().map_or(SimTime::ZERO, |session| session.now());
         number_format::moment(self.look.lang, now)
     }
 
-    /// A hint must not lie over the reasons of what is solved, nor over an error in the file.
+    /// A hint must not cover the explanation of a solved exercise or an error in the file.
     pub(super) fn close_hint(&mut self, covers: bool) {
-        self.overlay = self.overlay.take().filter(|overlay| !covers || overlay.ask != Ask::Hint);
+        self.overlay =
+            self.overlay.take().filter(|overlay| !covers || overlay.kind != PromptKind::Hint);
     }
 }
 
 impl App {
-    pub(super) fn press_in_overlay(&mut self, press: Press) {
-        if self.passes_bet(press) {
+    pub(super) fn handle_overlay_key(&mut self, press: KeyPress) {
+        if self.dismiss_prediction_on_key(press) {
             return;
         }
         let Some(overlay) = &mut self.ui.overlay else { return };
-        let count =
-            if overlay.ask.is_text() { overlay.text.len() } else { overlay.fitting().len() };
+        let count = if overlay.kind.is_text() {
+            overlay.text.len()
+        } else {
+            overlay.matching_items().len()
+        };
         match press.key {
-            Key::Esc => self.ui.leave(),
-            Key::Enter => self.take(),
+            Key::Esc => self.ui.cancel_overlay(),
+            Key::Enter => self.submit_overlay(),
             Key::Up | Key::Down if count > 0 => {
-                let here = overlay.chosen;
-                overlay.chosen = Some(match (press.key == Key::Down, here) {
-                    (true, None) if overlay.ask.takes_text() && !overlay.only_names() => 0,
+                let current = overlay.selected;
+                overlay.selected = Some(match (press.key == Key::Down, current) {
+                    (true, None)
+                        if overlay.kind.accepts_free_text()
+                            && !overlay.defaults_to_first_item() =>
+                    {
+                        0
+                    }
                     (true, None) => 1.min(count - 1),
-                    (true, Some(place)) => (place + 1).min(count - 1),
+                    (true, Some(index)) => (index + 1).min(count - 1),
                     (false, None) => 0,
-                    (false, Some(place)) => place.saturating_sub(1),
+                    (false, Some(index)) => index.saturating_sub(1),
                 });
             }
             Key::PageDown | Key::PageUp | Key::Home | Key::End if count > 0 => {
-                let here = overlay.chosen.unwrap_or(0);
-                overlay.chosen = Some(if press.key == Key::PageDown {
-                    (here + PAGE).min(count - 1)
+                let current = overlay.selected.unwrap_or(0);
+                overlay.selected = Some(if press.key == Key::PageDown {
+                    (current + PAGE_ROWS).min(count - 1)
                 } else if press.key == Key::PageUp {
-                    here.saturating_sub(PAGE)
+                    current.saturating_sub(PAGE_ROWS)
                 } else if press.key == Key::End {
                     count - 1
                 } else {
@@ -421,8 +425,8 @@ impl App {
             }
             Key::Backspace => {
                 overlay.typed.pop();
-                overlay.chosen = None;
-                self.ui.filter_lives();
+                overlay.selected = None;
+                self.ui.apply_live_filter();
             }
             Key::Letter(_)
             | Key::Tab
@@ -434,51 +438,53 @@ impl App {
             | Key::PageUp
             | Key::PageDown
             | Key::Home
-            | Key::End => self.type_into(press),
+            | Key::End => self.type_into_overlay(press),
         }
     }
 
-    fn type_into(&mut self, press: Press) {
+    fn type_into_overlay(&mut self, press: KeyPress) {
         let Some(overlay) = &mut self.ui.overlay else { return };
         let (typed, labelled) = (press.typed(), overlay.label.is_some());
-        if let Some(letter) = typed.filter(|_| labelled) {
-            overlay.typed.push(letter);
-            overlay.chosen = None;
-            self.ui.filter_lives();
+        if let Some(ch) = typed.filter(|_| labelled) {
+            overlay.typed.push(ch);
+            overlay.selected = None;
+            self.ui.apply_live_filter();
             return;
         }
-        if labelled && press.plain() == Press::ctrl('u') {
-            (overlay.typed, overlay.chosen) = (String::new(), None);
-            return self.ui.filter_lives();
+        if labelled && press.plain() == KeyPress::ctrl('u') {
+            (overlay.typed, overlay.selected) = (String::new(), None);
+            return self.ui.apply_live_filter();
         }
-        let (hints, empty) = (overlay.ask == Ask::Hint, overlay.items.is_empty());
-        // What is not typed is read with the keys of every list.
+        let (hints, empty) = (overlay.kind == PromptKind::Hint, overlay.items.is_empty());
+        // Other keys use the standard list bindings.
         match self.ui.keys.command_of(press) {
             Some(Command::Down) if press.key != Key::Down => {
-                self.press_in_overlay(Press::of(Key::Down));
+                self.handle_overlay_key(KeyPress::of(Key::Down));
             }
             Some(Command::Up) if press.key != Key::Up => {
-                self.press_in_overlay(Press::of(Key::Up));
+                self.handle_overlay_key(KeyPress::of(Key::Up));
             }
-            // One rung more, without closing the last one first.
-            Some(Command::Hint) if hints => self.exercises.next_hint(&mut self.ui),
-            Some(Command::In) => self.take(),
-            Some(Command::Out) => self.ui.leave(),
-            Some(Command::Quit) if !labelled => self.ui.leave(),
+            // Show the next hint without closing the overlay.
+            Some(Command::Hint) if hints => self.exercises.show_next_hint(&mut self.ui),
+            Some(Command::In) => self.submit_overlay(),
+            Some(Command::Out) => self.ui.cancel_overlay(),
+            Some(Command::Quit) if !labelled => self.ui.cancel_overlay(),
             Some(_) | None if typed.is_some() && empty => self.ui.overlay = None,
             Some(_) | None => {}
         }
     }
 
-    pub(super) fn point_in_overlay(&mut self, stop: &Stop) {
+    pub(super) fn click_in_overlay(&mut self, stop: &LineSelection) {
         let Some(overlay) = &mut self.ui.overlay else { return };
-        let place =
-            overlay.fitting().iter().position(|(number, _)| Stop::On(target(*number)) == *stop);
-        if let Some(place) = place {
-            let again = overlay.chosen == Some(place);
-            overlay.chosen = Some(place);
-            if again {
-                self.take();
+        let index = overlay
+            .matching_items()
+            .iter()
+            .position(|(number, _)| LineSelection::On(item_target(*number)) == *stop);
+        if let Some(index) = index {
+            let was_selected = overlay.selected == Some(index);
+            overlay.selected = Some(index);
+            if was_selected {
+                self.submit_overlay();
             }
         }
     }

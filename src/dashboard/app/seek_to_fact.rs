@@ -1,216 +1,238 @@
 //! Seeks to facts: the next notable one, and those that match a filter.
 
-use crate::dashboard::notable_facts::{interesting, matters};
+use crate::dashboard::notable_facts::{is_notable, notable_facts};
 use crate::dashboard::page_model::{Role, Target};
-use crate::dashboard::selectable_lines::Stop;
-use crate::dashboard::view_context::Filter;
+use crate::dashboard::selectable_lines::LineSelection;
+use crate::dashboard::view_context::TextFilter;
 use crate::lab::{Goal, Moment};
 use crate::narration::fact_sentence::one_sentence;
 use crate::observe::{FactId, Observation, tell};
 use crate::texts::Lang;
 use crate::texts::dashboard::general::Say;
 
-use super::incremental_seek::{Bite, Chase, Said};
-use super::open_scenario_state::Stage;
-use super::playback_controls::count;
+use super::incremental_seek::{Seek, SeekMessage, SeekProgress};
+use super::open_scenario_state::OpenScenario;
+use super::playback_controls::saturating_u32;
 use super::ui_state::UiState;
 
-/// What it costs to tell a fact, in steps.
-const TELLING: u64 = 5;
-/// In a large cluster so many facts are looked through at a time.
-const PAGE: u32 = 4_000;
+/// The cost of describing one fact, measured in simulation steps.
+const FACT_COST_STEPS: u64 = 5;
+/// The number of facts scanned per batch in a large cluster.
+const FACT_BATCH_SIZE: u32 = 4_000;
 
-/// The next fact that a filter lets through.
+/// A search for the next fact that matches a filter.
 #[derive(Debug)]
-pub(super) struct Match {
-    filter: Filter,
+pub(super) struct ForwardSearch {
+    filter: TextFilter,
     lang: Lang,
-    /// The first fact that was not looked at.
+    /// The index of the next fact to check.
     next: u32,
-    home: Moment,
+    origin: Moment,
     found: Option<FactId>,
 }
 
-/// Which facts are wanted.
 #[derive(Debug)]
-enum Wanted {
-    /// These; facts before the number were not looked at yet.
-    These(Vec<FactId>, u32),
-    /// Those that a filter lets through.
-    Fits(Filter, Lang),
+enum FactCriteria {
+    /// The notable facts found so far. Facts before the index are not scanned yet.
+    Notable(Vec<FactId>, u32),
+    Matching(TextFilter, Lang),
 }
 
-/// A fact before this moment.
+/// A search for a fact before the cursor.
 #[derive(Debug)]
-pub(super) struct Before {
-    wanted: Wanted,
-    /// Facts from this number on are out.
+pub(super) struct BackwardSearch {
+    criteria: FactCriteria,
+    /// The exclusive upper bound of the facts left to check.
     below: u32,
-    home: Moment,
-    going: Option<FactId>,
+    origin: Moment,
+    target: Option<FactId>,
 }
 
-fn fits(seen: &Observation, id: FactId, filter: &Filter, lang: Lang) -> bool {
-    let Some(fact) = seen.facts.get(id) else { return false };
-    let told = tell(fact, &seen.directory);
-    told.iter().any(|one| filter.lets_through(&one_sentence(one, lang).1))
+fn fact_matches_filter(
+    observation: &Observation,
+    id: FactId,
+    filter: &TextFilter,
+    lang: Lang,
+) -> bool {
+    let Some(fact) = observation.facts.get(id) else { return false };
+    let statements = tell(fact, &observation.directory);
+    statements.iter().any(|statement| filter.lets_through(&one_sentence(statement, lang).1))
 }
 
-impl Stage {
-    /// Facts that are looked through at a time: in a small cluster all of them.
-    pub(super) fn fact_page(&self) -> u32 {
-        if self.is_large() { PAGE } else { u32::MAX }
+impl OpenScenario {
+    /// A small cluster scans all facts at once.
+    pub(super) fn fact_batch_size(&self) -> u32 {
+        if self.is_large() { FACT_BATCH_SIZE } else { u32::MAX }
     }
 
-    /// To the interesting fact before the last one.
+    /// Seeks to the previous notable fact.
     pub(super) fn previous_fact(&mut self) {
         self.stop();
-        self.moves.stepped = true;
-        let (home, below) = (self.timeline().cursor(), count(self.seen().facts.len()));
-        let from = below.saturating_sub(self.fact_page());
-        let wanted = Wanted::These(interesting(self.seen(), from, below), from);
-        self.set_out(Chase::Before(Box::new(Before { wanted, below, home, going: None })));
+        self.animation.stepped = true;
+        let (origin, below) =
+            (self.timeline().cursor(), saturating_u32(self.observation().facts.len()));
+        let from = below.saturating_sub(self.fact_batch_size());
+        let criteria = FactCriteria::Notable(notable_facts(self.observation(), from, below), from);
+        self.start_seek(Seek::Before(Box::new(BackwardSearch {
+            criteria,
+            below,
+            origin,
+            target: None,
+        })));
     }
 
-    pub(super) fn bite_to_fact(&mut self, steps: u64) -> Bite {
-        // What is known was looked through before.
+    pub(super) fn advance_to_next_fact(&mut self, steps: u64) -> SeekProgress {
+        // The facts simulated so far were already scanned.
         self.timeline_mut().go_to_frontier();
-        let mut left = steps;
-        while left > 0 {
-            let told = count(self.seen().facts.len());
+        let mut budget = steps;
+        while budget > 0 {
+            let before = saturating_u32(self.observation().facts.len());
             if !self.timeline_mut().forward() {
                 self.stop();
-                return Bite::saying(Role::Warning, Say::NoMoreFacts);
+                return SeekProgress::done_with_message(Role::Warning, Say::NoMoreFacts);
             }
-            let (seen, all) = (self.seen(), count(self.seen().facts.len()));
-            let speaks = |id: u32| {
-                let fact = seen.facts.get(FactId(id));
-                fact.is_some_and(|fact| matters(&tell(fact, &seen.directory)))
+            let (observation, total) =
+                (self.observation(), saturating_u32(self.observation().facts.len()));
+            let is_relevant = |id: u32| {
+                let fact = observation.facts.get(FactId(id));
+                fact.is_some_and(|fact| is_notable(&tell(fact, &observation.directory)))
             };
-            if (told..all).any(speaks) && !interesting(seen, told, all).is_empty() {
-                return Bite::over(None);
+            if (before..total).any(is_relevant)
+                && !notable_facts(observation, before, total).is_empty()
+            {
+                return SeekProgress::done(None);
             }
-            left = left.saturating_sub(1 + TELLING * u64::from(all - told));
+            budget = budget.saturating_sub(1 + FACT_COST_STEPS * u64::from(total - before));
         }
-        Bite::More
+        SeekProgress::Pending
     }
 
-    pub(super) fn bite_to_match(&mut self, one: &mut Match, steps: u64) -> Bite {
-        let mut left = steps;
+    pub(super) fn advance_forward_search(
+        &mut self,
+        search: &mut ForwardSearch,
+        steps: u64,
+    ) -> SeekProgress {
+        let mut budget = steps;
         loop {
-            if let Some(id) = one.found {
-                if !self.timeline_mut().go_on(Goal::Fact(id), left) {
-                    return Bite::More;
+            if let Some(id) = search.found {
+                if !self.timeline_mut().go_on(Goal::Fact(id), budget) {
+                    return SeekProgress::Pending;
                 }
-                self.choose_fact(id);
-                return Bite::over(None);
+                self.select_fact(id);
+                return SeekProgress::done(None);
             }
-            let known = self.known_seen();
-            let all = count(known.facts.len());
-            while one.found.is_none() && one.next < all && left > 0 {
-                let id = FactId(one.next);
-                one.found = fits(known, id, &one.filter, one.lang).then_some(id);
-                one.next += 1;
-                left = left.saturating_sub(TELLING);
+            let observation = self.frontier_observation();
+            let total = saturating_u32(observation.facts.len());
+            while search.found.is_none() && search.next < total && budget > 0 {
+                let id = FactId(search.next);
+                search.found =
+                    fact_matches_filter(observation, id, &search.filter, search.lang).then_some(id);
+                search.next += 1;
+                budget = budget.saturating_sub(FACT_COST_STEPS);
             }
-            if one.found.is_some() {
+            if search.found.is_some() {
                 continue;
             }
-            if left == 0 {
-                return Bite::More;
+            if budget == 0 {
+                return SeekProgress::Pending;
             }
             self.timeline_mut().go_to_frontier();
             if !self.timeline_mut().forward() {
-                let said = Said::Key(Role::Unknown, Say::NoMatch);
-                return Bite::Then(Chase::To(Goal::Back(one.home), Some(said)));
+                let message = SeekMessage::Key(Role::Unknown, Say::NoMatch);
+                return SeekProgress::Then(Seek::To(Goal::Back(search.origin), Some(message)));
             }
-            left -= 1;
+            budget -= 1;
         }
     }
 
-    pub(super) fn bite_before(&mut self, one: &mut Before, steps: u64) -> Bite {
-        let mut left = steps;
+    pub(super) fn advance_backward_search(
+        &mut self,
+        search: &mut BackwardSearch,
+        steps: u64,
+    ) -> SeekProgress {
+        let mut budget = steps;
         loop {
-            if let Some(id) = one.going {
-                if !self.timeline_mut().go_on(Goal::Fact(id), left) {
-                    return Bite::More;
+            if let Some(id) = search.target {
+                if !self.timeline_mut().go_on(Goal::Fact(id), budget) {
+                    return SeekProgress::Pending;
                 }
-                if self.timeline().cursor().step < one.home.step {
-                    if matches!(one.wanted, Wanted::Fits(..)) {
-                        self.choose_fact(id);
+                if self.timeline().cursor().step < search.origin.step {
+                    if matches!(search.criteria, FactCriteria::Matching(..)) {
+                        self.select_fact(id);
                     }
-                    return Bite::over(None);
+                    return SeekProgress::done(None);
                 }
-                // It belongs to the very step on which the reader stood.
-                one.below = id.0;
-                left /= 2;
+                // This fact belongs to the step where the search started, so skip it.
+                search.below = id.0;
+                budget /= 2;
             }
-            one.going = self.candidate(one, &mut left);
-            if one.going.is_none() && one.below == 0 {
-                return Bite::Then(match one.wanted {
-                    Wanted::These(..) => Chase::To(Goal::Step(0), None),
-                    Wanted::Fits(..) => {
-                        let said = Said::Key(Role::Unknown, Say::NoMatch);
-                        Chase::To(Goal::Back(one.home), Some(said))
+            search.target = self.previous_candidate(search, &mut budget);
+            if search.target.is_none() && search.below == 0 {
+                return SeekProgress::Then(match search.criteria {
+                    FactCriteria::Notable(..) => Seek::To(Goal::Step(0), None),
+                    FactCriteria::Matching(..) => {
+                        let message = SeekMessage::Key(Role::Unknown, Say::NoMatch);
+                        Seek::To(Goal::Back(search.origin), Some(message))
                     }
                 });
             }
-            if left == 0 {
-                return Bite::More;
+            if budget == 0 {
+                return SeekProgress::Pending;
             }
         }
     }
 
-    /// The last wanted fact of those that are not out; none when too much was to be looked at.
-    fn candidate(&self, one: &mut Before, left: &mut u64) -> Option<FactId> {
-        let known = self.known_seen();
-        while one.below > 0 && *left > 0 {
-            let last = FactId(one.below - 1);
-            match &mut one.wanted {
-                Wanted::Fits(filter, lang) => {
-                    if fits(known, last, filter, *lang) {
+    /// Returns the last matching fact under the bound, or `None` if the budget or the facts run out.
+    fn previous_candidate(&self, search: &mut BackwardSearch, budget: &mut u64) -> Option<FactId> {
+        let observation = self.frontier_observation();
+        while search.below > 0 && *budget > 0 {
+            let last = FactId(search.below - 1);
+            match &mut search.criteria {
+                FactCriteria::Matching(filter, lang) => {
+                    if fact_matches_filter(observation, last, filter, *lang) {
                         return Some(last);
                     }
-                    one.below -= 1;
-                    *left = left.saturating_sub(TELLING);
+                    search.below -= 1;
+                    *budget = budget.saturating_sub(FACT_COST_STEPS);
                 }
-                Wanted::These(these, from) => {
-                    if let Some(id) = these.iter().rev().find(|id| **id <= last) {
+                FactCriteria::Notable(facts, from) => {
+                    if let Some(id) = facts.iter().rev().find(|id| **id <= last) {
                         return Some(*id);
                     }
-                    one.below = *from;
-                    *from = from.saturating_sub(self.fact_page());
-                    *these = interesting(known, *from, one.below);
-                    *left /= 2;
+                    search.below = *from;
+                    *from = from.saturating_sub(self.fact_batch_size());
+                    *facts = notable_facts(observation, *from, search.below);
+                    *budget /= 2;
                 }
             }
         }
         None
     }
 
-    fn choose_fact(&mut self, id: FactId) {
-        self.pane().chosen = Some(Stop::On(Target::Fact(id)));
+    fn select_fact(&mut self, id: FactId) {
+        self.focused_pane_mut().selected = Some(LineSelection::On(Target::Fact(id)));
     }
 }
 
 impl UiState {
-    /// The next or previous fact whose sentence the filter lets through.
-    pub(super) fn match_on(&mut self, on: bool) {
+    /// Seeks to the next or previous fact whose description matches the filter.
+    pub(super) fn seek_to_match(&mut self, forward: bool) {
         let lang = self.look.lang;
-        let Some(stage) = &mut self.stage else { return };
-        stage.stop();
-        let filter = stage.pane().filter.clone();
+        let Some(session) = &mut self.session else { return };
+        session.stop();
+        let filter = session.focused_pane_mut().filter.clone();
         if filter.text.trim().is_empty() {
             self.tell(Role::Unknown, self.words().text(Say::FilterFirst));
             return;
         }
-        let (home, next) = (stage.timeline().cursor(), count(stage.seen().facts.len()));
-        let told = stage.set_out(if on {
-            Chase::Match(Box::new(Match { filter, lang, next, home, found: None }))
+        let (origin, next) =
+            (session.timeline().cursor(), saturating_u32(session.observation().facts.len()));
+        let update = session.start_seek(if forward {
+            Seek::Match(Box::new(ForwardSearch { filter, lang, next, origin, found: None }))
         } else {
-            let wanted = Wanted::Fits(filter, lang);
-            Chase::Before(Box::new(Before { wanted, below: next, home, going: None }))
+            let criteria = FactCriteria::Matching(filter, lang);
+            Seek::Before(Box::new(BackwardSearch { criteria, below: next, origin, target: None }))
         });
-        self.hear(told);
+        self.apply_update(update);
     }
 }

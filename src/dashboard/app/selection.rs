@@ -3,65 +3,61 @@
 use crate::dashboard::cells::paging;
 use crate::dashboard::page_model::{Page, Role, Target};
 use crate::dashboard::screen_model::Focus;
-use crate::dashboard::selectable_lines::{Stop, first_stop, stops};
-use crate::dashboard::view_context::Filter;
+use crate::dashboard::selectable_lines::{LineSelection, default_selection, selectable_lines};
+use crate::dashboard::view_context::TextFilter;
 use crate::dashboard::views::VIEWS;
 use crate::kernel::SimTime;
 use crate::texts::Key as _;
 use crate::texts::dashboard::general::Say;
 
 use super::App;
-use super::open_scenario_state::{Opened, Stage, from_shelf};
-use super::prompt_overlay::Ask;
+use super::open_scenario_state::{LoadedScenario, OpenScenario, load_builtin_scenario};
+use super::prompt_overlay::PromptKind;
 
-/// Where the reader is in a panel.
+/// The navigation state of a panel.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Pane {
-    /// What was opened, the outermost first.
-    pub(super) inside: Vec<Target>,
-    /// The line; none before the reader moves.
-    pub(super) chosen: Option<Stop>,
-    /// The lines on which the outer pages were left.
-    left: Vec<Option<Stop>>,
-    /// What is let through.
-    pub(super) filter: Filter,
-    /// What is open is seen as YAML.
-    pub(super) raw: Option<Raw>,
+    /// The stack of open detail pages, outermost first.
+    pub(super) open_targets: Vec<Target>,
+    /// `None` until the user moves the selection.
+    pub(super) selected: Option<LineSelection>,
+    /// The selections to restore on the outer pages.
+    saved_selections: Vec<Option<LineSelection>>,
+    pub(super) filter: TextFilter,
+    /// Set if the open object is shown as YAML.
+    pub(super) yaml: Option<YamlOrigin>,
 }
 
-/// How an object came to be seen as YAML: the key that closes it leads back there.
+/// Where the YAML view was opened from, and so where closing it returns to.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Raw {
-    /// From its own page.
-    Turned,
-    /// From a line of another page.
-    Opened,
+pub(super) enum YamlOrigin {
+    DetailPage,
+    ListRow,
 }
 
 impl Pane {
-    /// The line the reader stands on.
-    pub(super) fn stop(&self, page: &Page) -> Option<Stop> {
-        let there = |stop: &&Stop| stops(page).contains(*stop);
-        self.chosen.as_ref().filter(there).cloned().or_else(|| first_stop(page))
+    /// The selected row, or the page's default.
+    pub(super) fn selection(&self, page: &Page) -> Option<LineSelection> {
+        let exists = |stop: &&LineSelection| selectable_lines(page).contains(*stop);
+        self.selected.as_ref().filter(exists).cloned().or_else(|| default_selection(page))
     }
 
     pub(super) fn open(&mut self, target: Target) {
-        if self.inside.last() == Some(&target) {
+        if self.open_targets.last() == Some(&target) {
             return;
         }
-        self.left.push(self.chosen.take());
-        self.inside.push(target);
-        self.raw = None;
+        self.saved_selections.push(self.selected.take());
+        self.open_targets.push(target);
+        self.yaml = None;
     }
 
-    /// Shows an object as YAML.
-    fn open_raw(&mut self, object: Target) {
-        if self.inside.last() == Some(&object) {
-            self.raw = self.raw.or(Some(Raw::Turned));
-            self.chosen = None;
+    fn open_yaml(&mut self, object: Target) {
+        if self.open_targets.last() == Some(&object) {
+            self.yaml = self.yaml.or(Some(YamlOrigin::DetailPage));
+            self.selected = None;
         } else {
             self.open(object);
-            self.raw = Some(Raw::Opened);
+            self.yaml = Some(YamlOrigin::ListRow);
         }
     }
 
@@ -70,269 +66,275 @@ impl Pane {
     }
 
     fn close(&mut self) -> bool {
-        if self.raw.take() == Some(Raw::Turned) {
-            self.chosen = None;
+        if self.yaml.take() == Some(YamlOrigin::DetailPage) {
+            self.selected = None;
             return true;
         }
-        let closed = self.inside.pop().is_some();
+        let closed = self.open_targets.pop().is_some();
         if closed {
-            self.chosen = self.left.pop().flatten();
+            self.selected = self.saved_selections.pop().flatten();
         }
         closed
     }
 }
 
 impl App {
-    /// So many lines down, or up.
-    pub(super) fn step_lines(&mut self, by: i64) {
+    /// A negative `delta` moves up.
+    pub(super) fn move_selection(&mut self, delta: i64) {
         let page = self.focused_page();
-        let all = stops(&page);
-        let pane = match &mut self.ui.stage {
-            Some(stage) => stage.pane(),
-            None => self.lone_pane(),
+        let rows = selectable_lines(&page);
+        let pane = match &mut self.ui.session {
+            Some(session) => session.focused_pane_mut(),
+            None => self.standalone_pane(),
         };
-        if pane.chosen.is_none() && page.picture().is_some() {
-            // Nothing is marked on a picture before the reader moves: the first move marks it.
-            pane.chosen = pane.stop(&page);
+        if pane.selected.is_none() && page.picture().is_some() {
+            // A diagram starts with nothing highlighted, so the first key press only shows the selection.
+            pane.selected = pane.selection(&page);
             return;
         }
-        let here = pane.stop(&page).and_then(|stop| all.iter().position(|one| *one == stop));
-        let Some(here) = here else { return };
-        let moved = i64::try_from(here).unwrap_or(0).saturating_add(by).max(0);
-        let place = usize::try_from(moved).unwrap_or(0).min(all.len().saturating_sub(1));
-        pane.chosen = all.get(place).cloned();
+        let current =
+            pane.selection(&page).and_then(|stop| rows.iter().position(|row| *row == stop));
+        let Some(current) = current else { return };
+        let moved = i64::try_from(current).unwrap_or(0).saturating_add(delta).max(0);
+        let index = usize::try_from(moved).unwrap_or(0).min(rows.len().saturating_sub(1));
+        pane.selected = rows.get(index).cloned();
     }
 
-    /// Most of a screen down or up in the task.
-    pub(super) fn turn_task(&mut self, is_down: bool) {
+    /// Scrolls the task by almost a full screen.
+    pub(super) fn scroll_task_page(&mut self, is_down: bool) {
         let (page, size) = (self.exercises.task_page(&self.ui), self.ui.look.size);
-        let pane = match &mut self.ui.stage {
-            Some(stage) => stage.pane(),
-            None => self.lone_pane(),
+        let pane = match &mut self.ui.session {
+            Some(session) => session.focused_pane_mut(),
+            None => self.standalone_pane(),
         };
-        let stop = pane.stop(&page).and_then(|from| paging::turned(&page, size, &from, is_down));
-        pane.chosen = stop.or(pane.chosen.take());
+        let stop = pane
+            .selection(&page)
+            .and_then(|from| paging::selection_after_paging(&page, size, &from, is_down));
+        pane.selected = stop.or(pane.selected.take());
     }
 
     /// The pane of the only panel while no run is open.
-    pub(super) fn lone_pane(&mut self) -> &mut Pane {
+    pub(super) fn standalone_pane(&mut self) -> &mut Pane {
         self.exercises.task_pane_mut().unwrap_or(&mut self.ui.home)
     }
 
-    /// What the reader stands on.
-    pub(super) fn chosen(&mut self) -> Option<Target> {
+    pub(super) fn selected_target(&mut self) -> Option<Target> {
         let page = self.focused_page();
-        let stop = match &mut self.ui.stage {
-            Some(stage) => stage.pane().stop(&page),
-            None => self.lone_pane().stop(&page),
+        let stop = match &mut self.ui.session {
+            Some(session) => session.focused_pane_mut().selection(&page),
+            None => self.standalone_pane().selection(&page),
         };
         stop.and_then(|stop| stop.target().cloned())
     }
 
-    pub(super) fn go_in(&mut self) {
-        let outcome =
-            |stage: &&mut Box<Stage>| stage.focus == Focus::Main && stage.outcome().is_some();
-        if let Some(stage) = self.ui.stage.as_mut().filter(outcome) {
-            // Behind what came out stand the objects and their fields.
-            stage.fields = true;
+    pub(super) fn open_selection(&mut self) {
+        let outcome = |session: &&mut Box<OpenScenario>| {
+            session.focus == Focus::Main && session.outcome_comparison_branch().is_some()
+        };
+        if let Some(session) = self.ui.session.as_mut().filter(outcome) {
+            // Drill down from the outcomes to the field diff.
+            session.shows_field_diff = true;
             return;
         }
-        if self.exercises.is_in_task(&self.ui) {
-            return self.exercises.go_in_task(&mut self.ui, &mut self.kubectl);
+        if self.exercises.is_task_focused(&self.ui) {
+            return self.exercises.activate_task_item(&mut self.ui, &mut self.kubectl);
         }
-        let Some(target) = self.chosen() else {
+        let Some(target) = self.selected_target() else {
             self.tell(Role::Unknown, Say::NothingChosen.text(self.ui.look.lang));
             return;
         };
-        let Some(stage) = &mut self.ui.stage else {
-            self.open_named(&target);
+        let Some(session) = &mut self.ui.session else {
+            self.open_list_entry(&target);
             return;
         };
-        match (stage.focus, target) {
-            (Focus::Lesson, Target::Moment(at)) if at == stage.now() => {
-                // The passage is read; what it asks is answered.
-                if let Some(name) = self.bet_due() {
-                    self.ui.ask_bet(&name);
+        match (session.focus, target) {
+            (Focus::Lesson, Target::Moment(at)) if at == session.now() => {
+                // Already at this passage, so ask for its prediction.
+                if let Some(name) = self.pending_prediction() {
+                    self.ui.prompt_for_prediction(&name);
                 }
             }
-            (_, Target::Moment(at)) => stage.go(at),
+            (_, Target::Moment(at)) => session.go_to_time(at),
             (Focus::Lesson, Target::Named(name)) => match name.strip_prefix("bet/") {
-                Some(name) => self.ui.ask_bet(name),
+                Some(name) => self.ui.prompt_for_prediction(name),
                 None => self.open_passage(&name),
             },
-            (Focus::Why, Target::Fact(id)) => stage.go_fact(id),
-            (Focus::Main, target) if stage.other.is_some() => {
-                (stage.other, stage.fields) = (None, false);
-                stage.pane().open(target);
+            (Focus::Why, Target::Fact(id)) => session.go_to_fact(id),
+            (Focus::Main, target) if session.comparison.is_some() => {
+                (session.comparison, session.shows_field_diff) = (None, false);
+                session.focused_pane_mut().open(target);
             }
             (Focus::Main, target) => {
-                stage.panes[stage.view].open(target);
+                session.panes[session.view].open(target);
             }
             (Focus::Lesson | Focus::Why | Focus::Task, target) => {
-                stage.focus = Focus::Main;
-                stage.other = None;
-                stage.panes[stage.view].open(target);
+                session.focus = Focus::Main;
+                session.comparison = None;
+                session.panes[session.view].open(target);
             }
         }
     }
 
-    /// Out of an exercise: to the list, after a second press.
+    /// Returns to the list on the second key press.
     pub(super) fn leave_task(&mut self) {
-        if self.ui.leave_way() {
+        if self.ui.stop_playback() {
             return;
         }
         let lang = self.ui.look.lang;
-        match &mut self.ui.stage {
-            Some(stage) if !stage.leaving => {
-                stage.leaving = true;
+        match &mut self.ui.session {
+            Some(session) if !session.leaving => {
+                session.leaving = true;
                 self.tell(Role::Unknown, Say::LeaveHow.text(lang));
             }
-            Some(_) | None => self.close(),
+            Some(_) | None => self.close_scenario(),
         }
     }
 
-    pub(super) fn go_out(&mut self) {
-        // In an exercise the key leads back to the task, also from what plays.
-        let plays = |stage: &Stage| {
-            stage.playing
-                && !stage.is_chasing()
-                && stage.focus == Focus::Main
-                && !stage.has_opened()
+    pub(super) fn navigate_back(&mut self) {
+        // In an exercise the key returns to the task, even during playback.
+        let is_playing = |session: &OpenScenario| {
+            session.playing
+                && !session.is_seeking()
+                && session.focus == Focus::Main
+                && !session.has_open_detail()
         };
-        let home = self.exercises.is_open() && self.ui.stage.as_deref().is_some_and(plays);
-        if self.ui.leave_way() && !home {
+        let returns_to_task =
+            self.exercises.is_open() && self.ui.session.as_deref().is_some_and(is_playing);
+        if self.ui.stop_playback() && !returns_to_task {
             return;
         }
-        let Some(stage) = &mut self.ui.stage else { return };
-        if stage.focus == Focus::Main && stage.leave_fields() {
+        let Some(session) = &mut self.ui.session else { return };
+        if session.focus == Focus::Main && session.close_field_diff() {
             return;
         }
-        match stage.focus {
+        match session.focus {
             Focus::Why => {
-                stage.why = None;
-                stage.focus = Focus::Main;
+                session.explained = None;
+                session.focus = Focus::Main;
             }
-            Focus::Lesson | Focus::Task => stage.focus = Focus::Main,
-            Focus::Main if stage.other.take().is_some() => {}
+            Focus::Lesson | Focus::Task => session.focus = Focus::Main,
+            Focus::Main if session.comparison.take().is_some() => {}
             Focus::Main => {
-                let pane = stage.pane();
+                let pane = session.focused_pane_mut();
                 if pane.close() {
                     return;
                 }
                 if !pane.filter.text.is_empty() {
-                    pane.filter = Filter::default();
+                    pane.filter = TextFilter::default();
                 } else if self.exercises.is_open() {
-                    stage.focus = Focus::Task;
-                } else if stage.leaving {
-                    self.close();
+                    session.focus = Focus::Task;
+                } else if session.leaving {
+                    self.close_scenario();
                 } else {
-                    // The place in time would be lost by one key too many.
-                    stage.leaving = true;
+                    // Ask for confirmation, since one extra key press would lose the timeline position.
+                    session.leaving = true;
                     self.tell(Role::Unknown, Say::LeaveHow.text(self.ui.look.lang));
                 }
             }
         }
     }
 
-    /// Asks for the causes of what is chosen; from a task or a lesson, of what the view beside it stands on.
-    pub(super) fn why(&mut self) {
-        let reads = self.exercises.is_in_task(&self.ui)
-            || self.ui.stage.as_ref().is_some_and(|own| own.focus == Focus::Lesson);
-        let target = if reads { self.chosen_in_view() } else { self.chosen() };
+    /// Shows the causes of the selection. From the task or lesson panel, uses the main view's selection.
+    pub(super) fn explain_selection(&mut self) {
+        let is_reading = self.exercises.is_task_focused(&self.ui)
+            || self.ui.session.as_ref().is_some_and(|session| session.focus == Focus::Lesson);
+        let target = if is_reading { self.main_selection() } else { self.selected_target() };
         let lang = self.ui.look.lang;
-        let Some(stage) = &mut self.ui.stage else { return };
-        // On the inside of something, the thing itself is asked about when no line is.
-        let target = target.or_else(|| stage.pane().inside.last().cloned());
+        let Some(session) = &mut self.ui.session else { return };
+        // On a detail page with no selected row, explain the page's subject.
+        let target = target.or_else(|| session.focused_pane_mut().open_targets.last().cloned());
         match target {
             Some(target) => {
-                stage.why = Some(target);
-                stage.why_pane = Pane::default();
-                stage.focus = Focus::Why;
+                session.explained = Some(target);
+                session.causes_pane = Pane::default();
+                session.focus = Focus::Why;
             }
             None => self.tell(Role::Unknown, Say::NothingChosen.text(lang)),
         }
     }
 
-    /// Shows the chosen object as YAML; inside of an object it is that one, until the reader chooses
-    /// another.
-    pub(super) fn raw(&mut self) {
-        let chosen = self.chosen();
+    /// Shows the selected object as YAML, defaulting to the object whose detail page is open.
+    pub(super) fn show_yaml(&mut self) {
+        let selected = self.selected_target();
         let lang = self.ui.look.lang;
-        let Some(stage) = &mut self.ui.stage else { return };
-        let is_object = |target: &Target| Stage::object_of(target).is_some();
-        let pane = stage.pane();
-        let inside = pane.inside.last().cloned().filter(is_object);
-        let chosen = chosen.filter(is_object);
-        let object = if pane.chosen.is_none() { inside.or(chosen) } else { chosen.or(inside) };
+        let Some(session) = &mut self.ui.session else { return };
+        let is_object = |target: &Target| OpenScenario::object_of(target).is_some();
+        let pane = session.focused_pane_mut();
+        let opened = pane.open_targets.last().cloned().filter(is_object);
+        let selected = selected.filter(is_object);
+        let object =
+            if pane.selected.is_none() { opened.or(selected) } else { selected.or(opened) };
         let Some(object) = object else {
             self.tell(Role::Unknown, Say::NoObject.text(lang));
             return;
         };
-        stage.focus = Focus::Main;
-        stage.other = None;
-        stage.panes[stage.view].open_raw(object);
+        session.focus = Focus::Main;
+        session.comparison = None;
+        session.panes[session.view].open_yaml(object);
     }
 
-    /// What this screen shows, and what to try.
-    pub(super) fn hint(&mut self) {
+    /// Describes the current screen and suggests what to try.
+    pub(super) fn show_screen_hint(&mut self) {
         let lang = self.ui.look.lang;
-        let hint = match &self.ui.stage {
+        let hint = match &self.ui.session {
             None => Say::HintHome.pair(),
-            Some(stage) if stage.outcome().is_some() => Say::HintOutcome.pair(),
-            Some(stage) if stage.other.is_some() => Say::HintCompare.pair(),
-            Some(stage) => match stage.focus {
+            Some(session) if session.outcome_comparison_branch().is_some() => {
+                Say::HintOutcome.pair()
+            }
+            Some(session) if session.comparison.is_some() => Say::HintCompare.pair(),
+            Some(session) => match session.focus {
                 Focus::Lesson => Say::HintLesson.pair(),
                 Focus::Why | Focus::Task => Say::HintWhy.pair(),
-                Focus::Main => VIEWS[stage.view].hint,
+                Focus::Main => VIEWS[session.view].hint,
             },
         };
-        self.ui.show_text(Ask::Text, Say::HintTitle.text(lang), &self.words().of(hint));
+        self.ui.show_text(PromptKind::Text, Say::HintTitle.text(lang), &self.words().of(hint));
     }
 
-    /// Opens what a line of the list names.
-    pub(super) fn open_named(&mut self, target: &Target) {
+    pub(super) fn open_list_entry(&mut self, target: &Target) {
         let Target::Named(name) = target else { return };
         if let Some(id) = name.strip_prefix("lesson/") {
             self.with_lessons(|lessons, cx| lessons.open_chapter(cx, id));
         } else if let Some(scenario) = name.strip_prefix("scenario/") {
-            self.open_shelf(scenario, None);
+            self.open_builtin_scenario(scenario, None);
         }
     }
 
-    /// Opens a scenario that travels with the program.
-    fn open_shelf(&mut self, scenario: &str, lesson: Option<&str>) {
-        let (opened, lesson) = (from_shelf(scenario, self.ui.look.lang), lesson.map(str::to_owned));
-        if let Err(why) = opened.and_then(|opened| self.open(Opened { lesson, ..opened })) {
-            self.tell(Role::Bad, why);
+    fn open_builtin_scenario(&mut self, scenario: &str, lesson: Option<&str>) {
+        let (opened, lesson) =
+            (load_builtin_scenario(scenario, self.ui.look.lang), lesson.map(str::to_owned));
+        if let Err(error) = opened.and_then(|opened| self.open(LoadedScenario { lesson, ..opened }))
+        {
+            self.tell(Role::Bad, error);
         }
     }
 
-    /// Opens the scenario of a passage that speaks of another one, at its moment.
+    /// Opens the scenario that a lesson passage refers to, at the passage's bookmark.
     pub(super) fn open_passage(&mut self, name: &str) {
         let Some((scenario, bookmark)) =
             name.strip_prefix("passage/").and_then(|rest| rest.split_once('/'))
         else {
             return;
         };
-        let lesson = self.ui.stage.as_ref().and_then(|stage| stage.lesson.as_ref());
+        let lesson = self.ui.session.as_ref().and_then(|session| session.lesson.as_ref());
         let lesson = lesson.map(|lesson| lesson.head.id.clone());
-        if self.ui.warned() {
+        if self.ui.warn_if_unsaved() {
             return;
         }
-        self.open_shelf(scenario, lesson.as_deref());
-        if let Some(stage) = &mut self.ui.stage {
-            stage.focus = Focus::Lesson;
-            // A bookmark that waits for something to be true is known once it was played.
-            let marks = stage.marks();
-            let known = marks.iter().find(|mark| mark.is_called(bookmark)).map(|mark| mark.at);
-            match known {
-                Some(at) => stage.go(at),
+        self.open_builtin_scenario(scenario, lesson.as_deref());
+        if let Some(session) = &mut self.ui.session {
+            session.focus = Focus::Lesson;
+            // The time of a conditional bookmark is known only after the run has reached it.
+            let marks = session.marks();
+            let time = marks.iter().find(|mark| mark.is_called(bookmark)).map(|mark| mark.at);
+            match time {
+                Some(at) => session.go_to_time(at),
                 None => {
-                    stage.timeline_mut().explore_all();
-                    let marks = stage.marks();
+                    session.timeline_mut().explore_all();
+                    let marks = session.marks();
                     let at = marks.iter().find(|mark| mark.is_called(bookmark));
                     let at = at.map_or(SimTime::ZERO, |mark| mark.at);
-                    stage.go(at);
+                    session.go_to_time(at);
                 }
             }
         }

@@ -1,51 +1,56 @@
-//! Fills the space that a page leaves with a preview of the selected line and the latest events.
+//! Fills unused panel space with a preview of the selected row and the latest events.
 
 use std::sync::Arc;
 
-use crate::dashboard::page_model::{Block, Page, Role, Target, Text, Tier};
+use crate::dashboard::page_model::{Block, Page, Role, SizeTier, Target, Text};
 use crate::dashboard::screen_model::{Focus, Panel, tier};
-use crate::dashboard::view_context::{Filter, Scene};
-use crate::dashboard::views::{VIEWS, last_events, last_happened};
+use crate::dashboard::view_context::{TextFilter, ViewContext};
+use crate::dashboard::views::{VIEWS, last_events, recent_activity_page};
 use crate::texts::Key as _;
 use crate::texts::dashboard::views::why::WhyWords;
 
-use super::open_scenario_state::Stage;
+use super::open_scenario_state::OpenScenario;
 use super::ui_state::UiState;
 
 impl UiState {
-    /// Gives each panel the pages for the room that it may leave. In a large cluster a key has no time for
-    /// a second page.
-    pub(super) fn fill(&self, panels: &mut [Panel]) {
-        let Some(stage) = self.stage.as_deref() else { return };
-        // A verdict stands alone.
-        let is_verdict = VIEWS[stage.view].id == "verdict";
-        // So does a story, unless the screen is large.
-        let is_story = VIEWS[stage.view].id == "messages" && tier(self.look.size) < Tier::Wide;
-        let is_plain =
-            is_story || self.look.projector.is_some() || stage.other.is_some() || is_verdict;
+    /// Adds extra pages for each panel's unused space. Skipped in a large cluster, where they take too long
+    /// to build.
+    pub(super) fn fill_spare_space(&self, panels: &mut [Panel]) {
+        let Some(session) = self.session.as_deref() else { return };
+        // The verdict view gets no extra pages.
+        let is_verdict = VIEWS[session.view].id == "verdict";
+        // The messages view gets them only on a wide screen.
+        let is_messages =
+            VIEWS[session.view].id == "messages" && tier(self.look.size) < SizeTier::Wide;
+        let is_plain = is_messages
+            || self.look.projector.is_some()
+            || session.comparison.is_some()
+            || is_verdict;
         let has_picture = panels.iter().any(|panel| panel.page.picture().is_some());
-        if tier(self.look.size) < Tier::Normal || is_plain || has_picture || stage.is_large() {
+        if tier(self.look.size) < SizeTier::Normal || is_plain || has_picture || session.is_large()
+        {
             return;
         }
-        let unfiltered = Filter::default();
-        let scene = Scene {
+        let unfiltered = TextFilter::default();
+        let cx = ViewContext {
             chosen: None,
             raw: false,
             filter: &unfiltered,
-            ..self.scene(stage, Focus::Main)
+            ..self.view_context(session, Focus::Main)
         };
         let has_causes = panels.iter().any(|panel| panel.focus == Focus::Why);
-        let (events, happened) = (last_events(&scene), last_happened(&scene));
-        // Where there is no Kubernetes there are no Events, and the causes get what happened.
+        let (events, facts) = (last_events(&cx), recent_activity_page(&cx));
+        // A run without Kubernetes has no Events, so the causes panel shows recent facts instead.
         let (beside, below) = match (has_causes, events) {
-            (true, None) => (happened, Vec::new()),
-            (true, events) => (events, vec![happened]),
-            (false, events) => (None, vec![happened, events]),
+            (true, None) => (facts, Vec::new()),
+            (true, events) => (events, vec![facts]),
+            (false, events) => (None, vec![facts, events]),
         };
         for panel in panels {
             let pages = match panel.focus {
                 Focus::Main => {
-                    let (first, list) = (opened(stage, panel, &scene), machines(panel, &scene));
+                    let (first, list) =
+                        (selection_preview(session, panel, &cx), machine_list_page(panel, &cx));
                     let (first, last) = if first.is_some() { (first, list) } else { (list, None) };
                     [vec![first], below.clone(), vec![last]].concat()
                 }
@@ -57,22 +62,22 @@ impl UiState {
     }
 }
 
-/// What the chosen line opens, if that is anything new.
-fn opened(stage: &Stage, panel: &Panel, scene: &Scene<'_>) -> Option<Page> {
-    let pane = stage.pane_of(Focus::Main);
+/// The detail page of the selected row, if it adds any information.
+fn selection_preview(session: &OpenScenario, panel: &Panel, cx: &ViewContext<'_>) -> Option<Page> {
+    let pane = session.pane_of(Focus::Main);
     let is_new = |target: &&Target| {
-        pane.inside.last() != Some(*target) && !matches!(target, Target::Moment(_))
+        pane.open_targets.last() != Some(*target) && !matches!(target, Target::Moment(_))
     };
     let target = panel.chosen.as_ref().and_then(|stop| stop.target()).filter(is_new);
-    // A page that lights its chosen line has told of it already.
-    let target = target.filter(|_| !VIEWS[stage.view].lights_choice);
+    // A page that highlights its selection already shows the details.
+    let target = target.filter(|_| !VIEWS[session.view].lights_choice);
     let page =
-        target.map(|target| VIEWS[stage.view].page(&Scene { inside: Some(target), ..*scene }));
+        target.map(|target| VIEWS[session.view].page(&ViewContext { inside: Some(target), ..*cx }));
     if let Some(mut page) = page.filter(|page| page.picture().is_none()) {
         page.blocks.retain(|block| {
             matches!(block, Block::Heading(_)) || !panel.page.blocks.contains(block)
         });
-        let lead = Text::new(Role::Faint, format!("{}  ", WhyWords::Chosen.text(scene.lang)));
+        let lead = Text::new(Role::Faint, format!("{}  ", WhyWords::Chosen.text(cx.lang)));
         if page.blocks.iter().any(|block| !matches!(block, Block::Heading(_))) {
             return Some(Page { title: Text([lead.0, page.title.0].concat()), ..page });
         }
@@ -80,14 +85,14 @@ fn opened(stage: &Stage, panel: &Panel, scene: &Scene<'_>) -> Option<Page> {
     None
 }
 
-/// The machines as a list, unless the panel shows that.
-fn machines(panel: &Panel, scene: &Scene<'_>) -> Option<Page> {
+/// Returns `None` if the panel already shows the machines.
+fn machine_list_page(panel: &Panel, cx: &ViewContext<'_>) -> Option<Page> {
     let list = Target::Named(VIEWS[0].list?.to_owned());
-    let mut page = VIEWS[0].page(&Scene { inside: Some(&list), ..*scene });
+    let mut page = VIEWS[0].page(&ViewContext { inside: Some(&list), ..*cx });
     let is_map = matches!(panel.page.blocks.first(), Some(Block::Map(_)));
     let is_shown = is_map || page.blocks == panel.page.blocks;
-    // No key reaches the row that unfolds the system's pods here.
+    // Remove the row that expands the system pods, which cannot be selected here.
     page.blocks.retain(|block| !matches!(block, Block::Chain(_)));
-    let title = Text::new(Role::Faint, WhyWords::Machines.text(scene.lang));
+    let title = Text::new(Role::Faint, WhyWords::Machines.text(cx.lang));
     (!is_shown).then_some(Page { title, ..page })
 }

@@ -1,50 +1,47 @@
 //! Animates requests and heartbeats in the cluster picture.
 //!
-//! A message takes as long on the screen as an eye needs, whatever its latency. Motion is counted in
-//! frames of the time that is played, so the same ticks draw the same frames; nothing is told by
-//! motion alone.
+//! Each message is shown long enough to be visible, regardless of its latency. Frames are derived from
+//! playback time, so the same ticks draw the same frames. No information is conveyed by animation alone.
 
 use crate::api::Str;
 use crate::dashboard::page_model::Page;
 use crate::dashboard::picture::Picture;
-use crate::dashboard::screen_model::Motion;
+use crate::dashboard::screen_model::AnimationState;
 use crate::kernel::{OrderedMap, SimTime, Span};
 
-use super::open_scenario_state::Stage;
+use super::open_scenario_state::OpenScenario;
 use super::ui_state::UiState;
 
-/// How long a frame of motion is.
-const FRAME: Span = Span::millis(80);
-/// So many frames a message travels.
-const TRAVEL: u64 = 4;
+const FRAME_DURATION: Span = Span::millis(80);
+/// The number of frames that a message is in flight.
+const TRAVEL_FRAMES: u64 = 4;
 
-/// What moves.
 #[derive(Clone, Debug, Default)]
-pub(super) struct Moves {
-    /// Real time that was played.
+pub(super) struct TrafficAnimation {
+    /// The real time spent in playback.
     played: Span,
-    /// The reader came here by a single step.
+    /// Whether the user reached this time by single-stepping.
     pub(super) stepped: bool,
     /// When the last heartbeat of each node was sent, and the frame in which that was seen.
-    beats: OrderedMap<Str, (SimTime, u64)>,
-    /// How many pods each node has, and the frame in which the last one came.
-    orders: OrderedMap<Str, (usize, u64)>,
+    heartbeats: OrderedMap<Str, (SimTime, u64)>,
+    /// Each node's pod count, and the frame in which its last pod was added.
+    assignments: OrderedMap<Str, (usize, u64)>,
 }
 
-impl Moves {
-    /// Real time passed while the run played; true when there is another frame.
-    pub(super) fn pass(&mut self, span: Span) -> bool {
+impl TrafficAnimation {
+    /// Returns true if a new frame is due.
+    pub(super) fn advance(&mut self, span: Span) -> bool {
         let before = self.frame();
         self.played += span;
         self.frame() != before
     }
 
     fn frame(&self) -> u64 {
-        self.played.as_nanos() / FRAME.as_nanos()
+        self.played.as_nanos() / FRAME_DURATION.as_nanos()
     }
 
-    /// Takes in which heartbeats came since the last look.
-    fn look(&mut self, page: &Page, now: SimTime) {
+    /// Records the heartbeats and new pods since the last call.
+    fn record_traffic(&mut self, page: &Page, now: SimTime) {
         let Some(Picture::Cluster(cluster)) = page.picture() else { return };
         if cluster.is_crowded() {
             return;
@@ -52,56 +49,70 @@ impl Moves {
         let frame = self.frame();
         for node in cluster.nodes() {
             let pods = node.pods.len();
-            let known = self.orders.insert(node.name.clone(), (pods, 0));
-            match known {
+            let previous = self.assignments.insert(node.name.clone(), (pods, 0));
+            match previous {
                 Some((before, _)) if pods > before => {
-                    self.orders.insert(node.name.clone(), (pods, frame));
+                    self.assignments.insert(node.name.clone(), (pods, frame));
                 }
                 Some((before, from)) if pods == before => {
-                    self.orders.insert(node.name.clone(), (pods, from));
+                    self.assignments.insert(node.name.clone(), (pods, from));
                 }
                 Some(_) | None => {}
             }
             let Some(age) = node.beat else { continue };
             let sent = SimTime::ZERO + Span::nanos(now.as_nanos() - age.as_nanos());
-            let known = self.beats.get(&node.name).copied();
-            // What was sent before anybody looked is on no way any more.
-            let seen = if known.is_some() { frame } else { 0 };
-            if known.is_none_or(|(last, _)| last != sent) {
-                self.beats.insert(node.name.clone(), (sent, seen));
+            let previous = self.heartbeats.get(&node.name).copied();
+            // Don't animate a heartbeat sent before the node was first observed.
+            let start_frame = if previous.is_some() { frame } else { 0 };
+            if previous.is_none_or(|(last, _)| last != sent) {
+                self.heartbeats.insert(node.name.clone(), (sent, start_frame));
             }
         }
     }
 }
 
-impl Stage {
-    /// Takes in what is to move on a page.
-    pub(super) fn watch(&mut self, page: &Page) {
+impl OpenScenario {
+    pub(super) fn update_animation(&mut self, page: &Page) {
         let now = self.now();
         if self.playing {
-            self.moves.look(page, now);
+            self.animation.record_traffic(page, now);
         }
     }
 }
 
 impl UiState {
-    /// What moves at present.
-    pub(super) fn motion(&self) -> Motion {
-        let Some(stage) = &self.stage else { return Motion::default() };
-        let moves = &stage.moves;
-        let stepped = moves.stepped && !stage.playing;
-        let fast = stage.glide.is_some();
-        if !stage.playing || self.look.still {
-            return Motion { plays: stage.playing, fast, stepped, ..Motion::default() };
+    /// The current animation state.
+    pub(super) fn motion(&self) -> AnimationState {
+        let Some(session) = &self.session else { return AnimationState::default() };
+        let animation = &session.animation;
+        let stepped = animation.stepped && !session.playing;
+        let fast = session.fast_forward.is_some();
+        if !session.playing || self.look.still {
+            return AnimationState {
+                plays: session.playing,
+                fast,
+                stepped,
+                ..AnimationState::default()
+            };
         }
-        let frame = moves.frame();
-        let travels = |node: &Str, from: u64| {
+        let frame = animation.frame();
+        let progress = |node: &Str, from: u64| {
             let frames = frame.checked_sub(from).filter(|_| from > 0)?;
-            (frames < TRAVEL).then(|| (node.clone(), frames))
+            (frames < TRAVEL_FRAMES).then(|| (node.clone(), frames))
         };
-        let beats = moves.beats.iter().filter_map(|(node, (_, from))| travels(node, *from));
-        let orders = moves.orders.iter().filter_map(|(node, (_, from))| travels(node, *from));
-        let (beats, orders) = (beats.collect(), orders.collect());
-        Motion { plays: true, fast, moves: true, stepped, frame, beats, orders }
+        let heartbeats =
+            animation.heartbeats.iter().filter_map(|(node, (_, from))| progress(node, *from));
+        let assignments =
+            animation.assignments.iter().filter_map(|(node, (_, from))| progress(node, *from));
+        let (heartbeats, assignments) = (heartbeats.collect(), assignments.collect());
+        AnimationState {
+            plays: true,
+            fast,
+            moves: true,
+            stepped,
+            frame,
+            beats: heartbeats,
+            orders: assignments,
+        }
     }
 }

@@ -1,11 +1,11 @@
 //! The state that all parts of the dashboard share.
 
-use crate::dashboard::effective_keymap::{Keymap, Words};
+use crate::dashboard::effective_keymap::{Keymap, MessageFormatter};
 use crate::dashboard::page_model::{Role, Text};
 use crate::texts::dashboard::general::Say;
 
-use super::open_scenario_state::Stage;
-use super::prompt_overlay::Overlay;
+use super::open_scenario_state::OpenScenario;
+use super::prompt_overlay::PromptOverlay;
 use super::selection::Pane;
 use super::{DisplayOptions, Effect, build_screen, serving};
 
@@ -16,32 +16,32 @@ use super::{DisplayOptions, Effect, build_screen, serving};
 pub(super) struct UiState {
     pub(super) look: DisplayOptions,
     pub(super) keys: Keymap,
-    /// Lessons and scenarios, and where the reader stands among them.
+    /// The selection in the list of lessons and scenarios.
     pub(super) home: Pane,
-    pub(super) stage: Option<Box<Stage>>,
-    pub(super) overlay: Option<Overlay>,
-    pub(super) served: Option<serving::Served>,
+    pub(super) session: Option<Box<OpenScenario>>,
+    pub(super) overlay: Option<PromptOverlay>,
+    pub(super) server: Option<serving::ServerSession>,
     pub(super) notice: Option<Text>,
     pub(super) effects: Vec<Effect>,
-    /// How many scenarios were opened.
-    pub(super) opened: usize,
-    pub(super) cache: build_screen::Cache,
+    /// The number of scenarios opened so far.
+    pub(super) open_count: usize,
+    pub(super) cache: build_screen::PageCache,
     pub(super) is_in_browser: bool,
 }
 
 impl UiState {
-    pub(super) fn new(look: DisplayOptions) -> UiState {
+    pub(super) fn new(display: DisplayOptions) -> UiState {
         UiState {
-            look,
+            look: display,
             keys: Keymap::default(),
             home: Pane::default(),
-            stage: None,
+            session: None,
             overlay: None,
-            served: None,
+            server: None,
             notice: None,
             effects: Vec::new(),
-            opened: 0,
-            cache: build_screen::Cache::default(),
+            open_count: 0,
+            cache: build_screen::PageCache::default(),
             is_in_browser: false,
         }
     }
@@ -53,19 +53,21 @@ impl UiState {
     }
 
     pub(super) fn is_playing(&self) -> bool {
-        self.stage.as_ref().is_some_and(|stage| stage.playing)
+        self.session.as_ref().is_some_and(|session| session.playing)
     }
 
-    /// What would be lost is said once, before it is.
-    pub(super) fn warned(&mut self) -> bool {
-        let unsaved = |stage: &&mut Box<Stage>| stage.is_changed() && !stage.saved && !stage.warned;
-        let Some(stage) = self.stage.as_mut().filter(unsaved) else { return false };
-        stage.warned = true;
+    /// Warns once about unsaved changes. Returns true if it showed the warning.
+    pub(super) fn warn_if_unsaved(&mut self) -> bool {
+        let unsaved = |session: &&mut Box<OpenScenario>| {
+            session.is_changed() && !session.saved && !session.warned
+        };
+        let Some(session) = self.session.as_mut().filter(unsaved) else { return false };
+        session.warned = true;
         self.tell(Role::Warning, self.words().text(Say::Unsaved));
         true
     }
 
-    pub(super) fn words(&self) -> Words<'_> {
-        Words { lang: self.look.lang, keys: &self.keys }
+    pub(super) fn words(&self) -> MessageFormatter<'_> {
+        MessageFormatter { lang: self.look.lang, keys: &self.keys }
     }
 }

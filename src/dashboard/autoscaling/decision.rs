@@ -12,42 +12,42 @@ use crate::kernel::{SimTime, Span};
 use crate::lab::Run;
 use crate::observe::{FactId, What};
 
-use super::metric::{self, Reading};
+use super::metric::{self, MetricReading};
 use super::scale_target;
 
 /// The controller writes its status within this time after it has scaled. Prova's own choice.
 const STATUS_DELAY: Span = Span::secs(1);
 
-/// What the controller saw and decided in one sync. It holds until the next one, because a sync that
-/// finds the same writes nothing.
+/// The inputs and result of one controller sync. Valid until the next decision, because a sync without
+/// changes writes no status.
 #[derive(Clone, Debug)]
-pub(crate) struct Decision {
-    /// The status update; the scaling itself while that update is on its way.
+pub(crate) struct ScalingDecision {
+    /// The status update, or the rescale if that update is still in flight.
     pub(crate) fact: FactId,
     pub(crate) at: SimTime,
     /// `status.currentReplicas`.
     pub(crate) current: u64,
     /// `status.desiredReplicas`.
     pub(crate) desired: u64,
-    /// It changed the workload's replicas.
+    /// Whether the sync changed the workload's replicas.
     pub(crate) rescaled: bool,
-    pub(crate) readings: Vec<Reading>,
-    /// The metric that asks for the most pods, by its position, and the formula's result for it.
+    pub(crate) readings: Vec<MetricReading>,
+    /// The index of the metric that proposes the most pods, and its proposal.
     pub(super) formula: Option<(usize, u64)>,
-    /// Why `desired` is not that result.
-    pub(super) limit: Option<Limit>,
-    /// The result after the tolerance: what a stabilization window remembers.
+    /// Why `desired` differs from the formula's result.
+    pub(super) limit: Option<ScalingLimit>,
+    /// The result after applying the tolerance, as recorded for the stabilization window.
     pub(super) proposal: u64,
 }
 
-/// What stands between the formula and the decision.
+/// The reason that a decision differs from the formula's result.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(super) enum Limit {
+pub(super) enum ScalingLimit {
     /// The value is within this many thousandths of a percent of the target.
     Tolerance(u64),
-    /// An earlier, higher result still counts.
+    /// An earlier, higher recommendation is still in the stabilization window.
     DownWindow(Span),
-    /// An earlier, lower result still counts.
+    /// An earlier, lower recommendation is still in the stabilization window.
     UpWindow(Span),
     MaxReplicas,
     MinReplicas,
@@ -63,13 +63,13 @@ pub(super) enum Limit {
     NoRequest,
     /// Nothing was computed: a metric is missing.
     NoMetrics,
-    /// Nothing was computed or written; the condition's message.
+    /// The sync failed. Holds the condition's message.
     Failed(Str),
 }
 
-impl Decision {
+impl ScalingDecision {
     /// The metric that asks for the most pods.
-    pub(crate) fn deciding(&self) -> Option<&Reading> {
+    pub(crate) fn deciding_metric(&self) -> Option<&MetricReading> {
         self.readings.get(self.formula?.0)
     }
 
@@ -79,19 +79,19 @@ impl Decision {
     }
 }
 
-/// The decisions of an autoscaler up to the run's present, the oldest first.
-pub(crate) fn decisions(run: &Run, scaler: &HorizontalPodAutoscaler) -> Vec<Decision> {
+/// Returns an autoscaler's decisions so far, oldest first.
+pub(crate) fn decisions(run: &Run, scaler: &HorizontalPodAutoscaler) -> Vec<ScalingDecision> {
     let key = scaler.metadata.key();
-    let mut all = written(run, &key);
-    all.extend(being_written(run, scaler, &all));
-    all
+    let mut history = recorded_decisions(run, &key);
+    history.extend(pending_decision(run, scaler, &history));
+    history
 }
 
-fn written(run: &Run, key: &ObjectKey) -> Vec<Decision> {
-    let config = config(run);
-    let mut all: Vec<Decision> = Vec::new();
+fn recorded_decisions(run: &Run, key: &ObjectKey) -> Vec<ScalingDecision> {
+    let config = hpa_config(run);
+    let mut history: Vec<ScalingDecision> = Vec::new();
     let mut metrics = None;
-    for (id, fact) in run.seen().into_iter().flat_map(|seen| seen.facts.iter()) {
+    for (id, fact) in run.seen().into_iter().flat_map(|observation| observation.facts.iter()) {
         let What::Changed(change) = &fact.what else { continue };
         if change.kind != Kind::HorizontalPodAutoscaler || change.key != *key {
             continue;
@@ -105,19 +105,20 @@ fn written(run: &Run, key: &ObjectKey) -> Vec<Decision> {
             continue;
         };
         if old.status == new.status {
-            // The spec may have changed; the status still speaks of the former one.
+            // The spec may have changed while the status still reflects the old one.
             metrics = None;
             continue;
         }
-        let metrics = metrics.get_or_insert_with(|| metric::of_spec(object)).iter().enumerate();
-        let measured = |(place, spec): (usize, &Option<Reading>)| {
-            Some(spec.as_ref()?.measured(new.status.current_metrics.get(place)))
+        let metrics =
+            metrics.get_or_insert_with(|| metric::metrics_from_spec(object)).iter().enumerate();
+        let measured = |(index, spec): (usize, &Option<MetricReading>)| {
+            Some(spec.as_ref()?.with_status(new.status.current_metrics.get(index)))
         };
-        let desired = count(new.status.desired_replicas);
-        let mut decision = Decision {
+        let desired = to_count(new.status.desired_replicas);
+        let mut decision = ScalingDecision {
             fact: id,
             at: fact.at,
-            current: count(new.status.current_replicas),
+            current: to_count(new.status.current_replicas),
             desired,
             rescaled: old.status.last_scale_time != new.status.last_scale_time,
             readings: metrics.filter_map(measured).collect(),
@@ -125,23 +126,23 @@ fn written(run: &Run, key: &ObjectKey) -> Vec<Decision> {
             limit: None,
             proposal: desired,
         };
-        decision.explain(new, &config, &all);
-        all.push(decision);
+        decision.compute_formula_and_limit(new, &config, &history);
+        history.push(decision);
     }
-    all
+    history
 }
 
-/// The controller scales first and writes its status some milliseconds later. In between, the decision
-/// is taken but not stored: a copy of the run is played until it is.
-fn being_written(
+/// The controller scales first and writes its status a few milliseconds later. To get the decision in
+/// between, simulates a copy of the run until the status is written.
+fn pending_decision(
     run: &Run,
     scaler: &HorizontalPodAutoscaler,
-    known: &[Decision],
-) -> Option<Decision> {
+    recorded: &[ScalingDecision],
+) -> Option<ScalingDecision> {
     let (kind, key) = scale_target(scaler);
     let facts = &run.seen()?.facts;
     let newest = (0..u32::try_from(facts.len()).ok()?).rev().map(FactId);
-    let newest = newest.take_while(|id| known.last().is_none_or(|last| *id > last.fact));
+    let newest = newest.take_while(|id| recorded.last().is_none_or(|last| *id > last.fact));
     let mut recent = newest
         .filter_map(|id| Some((id, facts.get(id)?)))
         .take_while(|(_, fact)| run.now().since(fact.at) < STATUS_DELAY);
@@ -151,53 +152,61 @@ fn being_written(
     })?;
     let mut copy = run.clone();
     copy.play_until(at + STATUS_DELAY);
-    let next = written(&copy, &scaler.metadata.key()).into_iter().nth(known.len())?;
-    let is_it = next.rescaled && (next.current, next.desired) == change;
-    is_it.then_some(Decision { fact: id, at, ..next })
+    let next = recorded_decisions(&copy, &scaler.metadata.key()).into_iter().nth(recorded.len())?;
+    let matches = next.rescaled && (next.current, next.desired) == change;
+    matches.then_some(ScalingDecision { fact: id, at, ..next })
 }
 
 /// The replicas before and after a fact that changes them.
-pub(super) fn replica_change(what: &What) -> Option<(u64, u64)> {
-    let What::Changed(change) = what else { return None };
+pub(super) fn replica_change(kind: &What) -> Option<(u64, u64)> {
+    let What::Changed(change) = kind else { return None };
     let (old, new) = (change.old.as_ref()?.replicas()?, change.new.as_ref()?.replicas()?);
-    (old != new).then(|| (count(old), count(new)))
+    (old != new).then(|| (to_count(old), to_count(new)))
 }
 
-fn count(number: i32) -> u64 {
+fn to_count(number: i32) -> u64 {
     u64::try_from(number).unwrap_or(0)
 }
 
 /// The controller's flags in this run.
-fn config(run: &Run) -> Config {
+fn hpa_config(run: &Run) -> Config {
     let mut config = crate::controllers::Config::default();
     for (name, value) in &run.plan().cluster.settings {
         let flag = name.rsplit('.').next().unwrap_or(name);
-        if let Some(setting) = crate::controllers::SETTINGS.iter().find(|own| own.name == flag) {
-            // The plan was checked, and a flag of another component changes nothing that is read here.
+        if let Some(setting) =
+            crate::controllers::SETTINGS.iter().find(|setting| setting.name == flag)
+        {
+            // The plan is already validated, and other components' flags don't affect the values read here.
             let _ = (setting.set)(&mut config, value);
         }
     }
     config.hpa
 }
 
-impl Decision {
-    fn explain(&mut self, scaler: &HorizontalPodAutoscaler, config: &Config, earlier: &[Decision]) {
-        self.limit = self.without_formula(scaler);
+impl ScalingDecision {
+    fn compute_formula_and_limit(
+        &mut self,
+        scaler: &HorizontalPodAutoscaler,
+        config: &Config,
+        earlier: &[ScalingDecision],
+    ) {
+        self.limit = self.early_exit_reason(scaler);
         if self.limit.is_some() {
             return;
         }
         let tolerances = Tolerances::of(scaler.spec.behavior.as_ref(), config);
-        let is_near = |reading: &Reading| {
+        let is_near = |reading: &MetricReading| {
             let near = 1.0 - tolerances.down..=1.0 + tolerances.up;
             self.current > 0 && reading.ratio().is_some_and(|ratio| near.contains(&ratio))
         };
-        let proposals = self.readings.iter().enumerate().filter_map(|(place, reading)| {
+        let proposals = self.readings.iter().enumerate().filter_map(|(index, reading)| {
             let (result, near) = (reading.replicas(self.pods())?, is_near(reading));
-            Some((if near { self.current } else { result }, (place, result), near))
+            Some((if near { self.current } else { result }, (index, result), near))
         });
-        // Of equal proposals the first one wins.
-        let Some((proposal, formula, near)) = proposals.rev().max_by_key(|own| own.0) else {
-            self.limit = Some(Limit::NoMetrics);
+        // The first proposal wins a tie.
+        let Some((proposal, formula, near)) = proposals.rev().max_by_key(|proposal| proposal.0)
+        else {
+            self.limit = Some(ScalingLimit::NoMetrics);
             return;
         };
         (self.proposal, self.formula) = (proposal, Some(formula));
@@ -208,84 +217,100 @@ impl Decision {
         let is_lowered = self.desired < result;
         self.limit = Some(if near && self.desired == self.current {
             let share = if is_lowered { tolerances.up } else { tolerances.down };
-            Limit::Tolerance(format!("{:.0}", share * 100_000.0).parse().unwrap_or(0))
+            ScalingLimit::Tolerance(format!("{:.0}", share * 100_000.0).parse().unwrap_or(0))
         } else {
             let down = config.downscale_stabilization;
-            let own = scaler.spec.behavior.as_ref().map(|own| Directions::of(own).windows(down));
-            let windows = own.unwrap_or(Windows { up: Span::ZERO, down });
-            let held = || self.stabilized(scaler, (windows, is_lowered), earlier);
-            bound(scaler, is_lowered).or_else(held).unwrap_or_else(|| self.other_difference())
+            let configured = scaler
+                .spec
+                .behavior
+                .as_ref()
+                .map(|behavior| Directions::of(behavior).windows(down));
+            let windows = configured.unwrap_or(Windows { up: Span::ZERO, down });
+            let stabilized = || self.stabilization_limit(scaler, (windows, is_lowered), earlier);
+            scaling_limited_reason(scaler, is_lowered)
+                .or_else(stabilized)
+                .unwrap_or_else(|| self.fallback_limit())
         });
     }
 
-    /// Why the controller did not come as far as the formula.
-    fn without_formula(&self, scaler: &HorizontalPodAutoscaler) -> Option<Limit> {
+    /// Why the sync ended before evaluating the formula.
+    fn early_exit_reason(&self, scaler: &HorizontalPodAutoscaler) -> Option<ScalingLimit> {
         let failed = |kind: &str| {
             let condition = scaler.status.conditions.get(kind);
-            condition.filter(|own| own.status == ConditionStatus::False)
+            condition.filter(|condition| condition.status == ConditionStatus::False)
         };
         if let Some(condition) = failed("AbleToScale") {
-            return Some(Limit::Failed(condition.message.clone()));
+            return Some(ScalingLimit::Failed(condition.message.clone()));
         }
-        if self.current > count(scaler.spec.max_replicas) {
-            return Some(Limit::MaxReplicas);
+        if self.current > to_count(scaler.spec.max_replicas) {
+            return Some(ScalingLimit::MaxReplicas);
         }
-        if (1..count(scaler.spec.min_replicas)).contains(&self.current) {
-            return Some(Limit::MinReplicas);
+        if (1..to_count(scaler.spec.min_replicas)).contains(&self.current) {
+            return Some(ScalingLimit::MinReplicas);
         }
         let condition = failed("ScalingActive")?;
         Some(if condition.reason == "ScalingDisabled" {
-            Limit::Disabled
+            ScalingLimit::Disabled
         } else if condition.message.contains("missing request for") {
-            Limit::NoRequest
+            ScalingLimit::NoRequest
         } else if condition.reason.starts_with("FailedGet") {
-            Limit::NoMetrics
+            ScalingLimit::NoMetrics
         } else {
-            Limit::Failed(condition.message.clone())
+            ScalingLimit::Failed(condition.message.clone())
         })
     }
 
-    /// The stabilization window, if it held the result back. A successful scaling overwrites the
-    /// condition that says so; then an earlier proposal within the window shows it.
-    fn stabilized(
+    /// Returns the stabilization window if it limited the result. A successful rescale overwrites the
+    /// condition that reports this, so it is then inferred from earlier proposals in the window.
+    fn stabilization_limit(
         &self,
         scaler: &HorizontalPodAutoscaler,
         (windows, is_lowered): (Windows, bool),
-        earlier: &[Decision],
-    ) -> Option<Limit> {
+        earlier: &[ScalingDecision],
+    ) -> Option<ScalingLimit> {
         let (window, reason, limit) = if is_lowered {
-            (windows.up, SCALE_UP_STABILIZED, Limit::UpWindow(windows.up))
+            (windows.up, SCALE_UP_STABILIZED, ScalingLimit::UpWindow(windows.up))
         } else {
-            (windows.down, SCALE_DOWN_STABILIZED, Limit::DownWindow(windows.down))
+            (windows.down, SCALE_DOWN_STABILIZED, ScalingLimit::DownWindow(windows.down))
         };
-        let said =
-            scaler.status.conditions.get("AbleToScale").is_some_and(|it| it.reason == reason);
-        let ends = std::iter::once(self.at).chain(earlier.iter().rev().map(|own| own.at));
+        let is_reported = scaler
+            .status
+            .conditions
+            .get("AbleToScale")
+            .is_some_and(|condition| condition.reason == reason);
+        let ends = std::iter::once(self.at).chain(earlier.iter().rev().map(|decision| decision.at));
         let mut within =
             earlier.iter().rev().zip(ends).take_while(|(_, end)| self.at.since(*end) < window);
-        let holds = |(own, _): (&Decision, SimTime)| {
-            if is_lowered { own.proposal <= self.desired } else { own.proposal >= self.desired }
+        let holds = |(decision, _): (&ScalingDecision, SimTime)| {
+            if is_lowered {
+                decision.proposal <= self.desired
+            } else {
+                decision.proposal >= self.desired
+            }
         };
-        (said || self.rescaled && within.any(holds)).then_some(limit)
+        (is_reported || self.rescaled && within.any(holds)).then_some(limit)
     }
 
-    /// What remains when no condition explains the difference.
-    fn other_difference(&self) -> Limit {
-        let ratio = self.deciding().and_then(Reading::ratio).unwrap_or(0.0);
+    /// Used when no condition explains the difference.
+    fn fallback_limit(&self) -> ScalingLimit {
+        let ratio = self.deciding_metric().and_then(MetricReading::ratio).unwrap_or(0.0);
         let is_rounded = ((ratio * self.pods() as f64).ceil() - self.desired as f64).abs() < 0.5;
-        if is_rounded { Limit::Rounding } else { Limit::UnmeasuredPods }
+        if is_rounded { ScalingLimit::Rounding } else { ScalingLimit::UnmeasuredPods }
     }
 }
 
-/// The bound that the condition `ScalingLimited` names, if it works in this direction.
-fn bound(scaler: &HorizontalPodAutoscaler, is_lowered: bool) -> Option<Limit> {
+/// The limit named by the `ScalingLimited` condition, if it applies in this direction.
+fn scaling_limited_reason(
+    scaler: &HorizontalPodAutoscaler,
+    is_lowered: bool,
+) -> Option<ScalingLimit> {
     let condition = scaler.status.conditions.get("ScalingLimited")?;
     match (condition.reason.as_str(), is_lowered) {
         _ if condition.status != ConditionStatus::True => None,
-        ("TooManyReplicas", true) => Some(Limit::MaxReplicas),
-        ("ScaleUpLimit", true) => Some(Limit::UpPolicy),
-        ("TooFewReplicas", false) => Some(Limit::MinReplicas),
-        ("ScaleDownLimit", false) => Some(Limit::DownPolicy),
+        ("TooManyReplicas", true) => Some(ScalingLimit::MaxReplicas),
+        ("ScaleUpLimit", true) => Some(ScalingLimit::UpPolicy),
+        ("TooFewReplicas", false) => Some(ScalingLimit::MinReplicas),
+        ("ScaleDownLimit", false) => Some(ScalingLimit::DownPolicy),
         _ => None,
     }
 }

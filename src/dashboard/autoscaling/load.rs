@@ -9,49 +9,52 @@ use crate::scenario::steps::Action;
 use crate::wire::Note;
 use crate::wire::traffic_client_messages::RateCurve;
 
-/// How far back the beginning of a rise or fall is looked for, in seconds. Prova's own choice.
+/// How far back to search for the start of a rise or fall. Prova's own choice.
 const TREND_SECS: usize = 3_600;
 
 /// The clients whose requests reach a workload. Rates are in thousandths of a request per second.
 #[derive(Debug)]
-pub(crate) struct Load {
+pub(crate) struct ClientLoad {
     /// Each client's name and its curves, with the moments at which they begin.
     clients: Vec<(String, Vec<(SimTime, RateCurve)>)>,
-    /// The `load_change` steps that concerned them.
+    /// The `load_change` steps that affected these clients.
     changes: Vec<(SimTime, FactId)>,
 }
 
-impl Load {
-    /// The load on a workload; none where no client reaches it.
-    pub(crate) fn on(run: &Run, (kind, key): (Kind, &ObjectKey)) -> Option<Load> {
-        let seen = run.seen()?;
-        let workload = seen.model.get(kind, key)?.to_json();
+impl ClientLoad {
+    /// Returns `None` if no client sends requests to the workload.
+    pub(crate) fn for_workload(run: &Run, (kind, key): (Kind, &ObjectKey)) -> Option<ClientLoad> {
+        let observation = run.seen()?;
+        let workload = observation.model.get(kind, key)?.to_json();
         let labels = workload.pointer("/spec/template/metadata/labels")?;
-        let leads_here = |service: &ObjectKey| {
-            let found = seen.model.get(Kind::Service, service).map(|own| own.to_json());
-            let selector = found.as_ref().and_then(|own| own["spec"]["selector"].as_object());
+        let selects_workload = |service: &ObjectKey| {
+            let found =
+                observation.model.get(Kind::Service, service).map(|service| service.to_json());
+            let selector =
+                found.as_ref().and_then(|service| service["spec"]["selector"].as_object());
             service.namespace == key.namespace
-                && selector.is_some_and(|all| {
-                    !all.is_empty() && all.iter().all(|(name, value)| labels[name] == *value)
+                && selector.is_some_and(|selector| {
+                    !selector.is_empty()
+                        && selector.iter().all(|(name, value)| labels[name] == *value)
                 })
         };
-        let mut load = Load { clients: Vec::new(), changes: Vec::new() };
-        for (said, traffic) in run.plan().traffic.iter().zip(run.sim().world().clients()) {
+        let mut load = ClientLoad { clients: Vec::new(), changes: Vec::new() };
+        for (spec, traffic) in run.plan().traffic.iter().zip(run.sim().world().clients()) {
             let client = traffic.client();
-            let routed = routed_to(said, client.url.is_some(), seen);
+            let routed = routed_services(spec, client.url.is_some(), observation);
             let mut services = [&client.service].into_iter().chain(&*client.through).chain(&routed);
-            if services.any(leads_here) {
-                let until = said.until.as_ref().map(|until| until.value.0);
-                let curve = said.rate.value.curve(said.even).between(said.start.value.0, until);
-                load.clients.push((said.name.value.clone(), vec![(SimTime::ZERO, curve)]));
+            if services.any(selects_workload) {
+                let until = spec.until.as_ref().map(|until| until.value.0);
+                let curve = spec.rate.value.curve(spec.even).between(spec.start.value.0, until);
+                load.clients.push((spec.name.value.clone(), vec![(SimTime::ZERO, curve)]));
             }
         }
-        load.add_changes(run, seen);
+        load.add_changes(run, observation);
         (!load.clients.is_empty()).then_some(load)
     }
 
-    fn add_changes(&mut self, run: &Run, seen: &Observation) {
-        for (id, fact) in seen.facts.iter() {
+    fn add_changes(&mut self, run: &Run, observation: &Observation) {
+        for (id, fact) in observation.facts.iter() {
             let What::Noted(Note::Fault { name: "load_change", target, .. }) = &fact.what else {
                 continue;
             };
@@ -60,7 +63,7 @@ impl Load {
                 continue;
             };
             let planned = run.plan().steps.iter().map(|step| (step.at, &step.action.value));
-            let typed = run.actions().iter().map(|(at, own)| (at, &own.action));
+            let typed = run.actions().iter().map(|(at, user_action)| (at, &user_action.action));
             let rates = planned.chain(typed).filter_map(|(at, action)| {
                 let Action::LoadChange(change) = action else { return None };
                 (at <= fact.at && change.traffic.value == target.as_str()).then_some((at, change))
@@ -73,25 +76,24 @@ impl Load {
     }
 
     /// Each client's name and rate at a moment.
-    pub(super) fn shares(&self, at: SimTime) -> impl Iterator<Item = (&str, u64)> {
+    pub(super) fn client_rates(&self, at: SimTime) -> impl Iterator<Item = (&str, u64)> {
         self.clients.iter().map(move |(name, curves)| {
             let curve = curves.iter().rfind(|(from, _)| *from <= at);
             (name.as_str(), curve.map_or(0, |(from, curve)| curve.at(at.since(*from))))
         })
     }
 
-    /// The rate of all together.
-    pub(crate) fn rate(&self, at: SimTime) -> u64 {
-        self.shares(at).map(|(_, rate)| rate).fold(0, u64::saturating_add)
+    pub(crate) fn total_rate(&self, at: SimTime) -> u64 {
+        self.client_rates(at).map(|(_, rate)| rate).fold(0, u64::saturating_add)
     }
 
-    /// Where the latest rise (or fall) before a moment began, and the rate there. None if the latest
-    /// change went the other way.
+    /// The time and rate at the start of the last rise (or fall) before `at`. `None` if the last change was
+    /// in the other direction.
     pub(super) fn trend(&self, at: SimTime, rises: bool) -> Option<(SimTime, u64)> {
-        let mut later = self.rate(at);
+        let mut later = self.total_rate(at);
         let mut start = None;
         for second in (0..at.as_secs()).rev().take(TREND_SECS).map(SimTime::from_secs) {
-            let rate = self.rate(second);
+            let rate = self.total_rate(second);
             if rate != later && (rate < later) == rises {
                 start = Some((second, rate));
             } else if rate != later || start.is_some() {
@@ -112,12 +114,14 @@ impl Load {
 /// The Services to which an ingress controller passes a client's requests.
 ///
 /// Simplified: a client with a `url` counts in full for every Service that any route has led to.
-fn routed_to(said: &Traffic, has_url: bool, seen: &Observation) -> Vec<ObjectKey> {
-    match (has_url, &said.url) {
+fn routed_services(spec: &Traffic, has_url: bool, observation: &Observation) -> Vec<ObjectKey> {
+    match (has_url, &spec.url) {
         (false, _) => Vec::new(),
-        (true, Some(_)) => seen.metrics.ways.keys().map(|(.., service)| service.clone()).collect(),
+        (true, Some(_)) => {
+            observation.metrics.ways.keys().map(|(.., service)| service.clone()).collect()
+        }
         (true, None) => {
-            let text = said.service.value.as_str();
+            let text = spec.service.value.as_str();
             let text = text.strip_prefix("service/").unwrap_or(text);
             let (namespace, name) = text.split_once('/').unwrap_or(("default", text));
             vec![ObjectKey::new(namespace, name)]

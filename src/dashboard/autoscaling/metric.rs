@@ -3,13 +3,13 @@
 use serde_json::Value;
 
 use crate::api::{Object, Quantity};
-use crate::dashboard::picture::Unit;
+use crate::dashboard::picture::ValueUnit;
 use crate::texts::dashboard::views::chart::ChartWords as W;
 use crate::texts::{Key as _, Lang};
 
 /// A metric. Values are in thousandths of their unit.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(crate) struct Reading {
+pub(crate) struct MetricReading {
     /// `cpu`, `memory`, or the name of a custom or external metric.
     name: String,
     container: Option<String>,
@@ -17,9 +17,9 @@ pub(crate) struct Reading {
     source: &'static str,
     /// The field of `target` and `current` that holds its value.
     field: &'static str,
-    pub(crate) unit: Unit,
+    pub(crate) unit: ValueUnit,
     pub(crate) target: u64,
-    /// None where the controller could not measure it.
+    /// `None` if the controller could not get the metric.
     pub(crate) value: Option<u64>,
 }
 
@@ -27,61 +27,63 @@ const SOURCES: [&str; 5] = ["resource", "containerResource", "pods", "object", "
 const UTILIZATION: &str = "averageUtilization";
 const AVERAGE: &str = "averageValue";
 
-/// The metrics of an autoscaler's spec, not measured yet. One without a usable target is `None`, so
-/// that the others keep their positions.
-pub(super) fn of_spec(scaler: &Object) -> Vec<Option<Reading>> {
+/// Returns the metrics in an autoscaler's spec, without values. A metric with no usable target is `None`,
+/// which preserves the indices.
+pub(super) fn metrics_from_spec(scaler: &Object) -> Vec<Option<MetricReading>> {
     let json = scaler.to_json();
     let metrics = json.pointer("/spec/metrics").and_then(Value::as_array);
-    metrics.into_iter().flatten().map(Reading::of).collect()
+    metrics.into_iter().flatten().map(MetricReading::from_spec).collect()
 }
 
-fn thousandths(field: &str, value: &Value) -> Option<u64> {
+fn parse_milli_value(field: &str, value: &Value) -> Option<u64> {
     if field == UTILIZATION {
         return value.as_u64()?.checked_mul(1_000);
     }
     u64::try_from(serde_json::from_value::<Quantity>(value.clone()).ok()?.milli_value()).ok()
 }
 
-impl Reading {
-    fn of(spec: &Value) -> Option<Reading> {
+impl MetricReading {
+    fn from_spec(spec: &Value) -> Option<MetricReading> {
         let kind = spec["type"].as_str()?;
         let source = SOURCES.into_iter().find(|source| source.eq_ignore_ascii_case(kind))?;
-        let own = &spec[source];
-        let wanted = &own["target"];
-        let is_whole = source == "object" && wanted["type"] != "AverageValue";
-        let fields = if is_whole { &["value"][..] } else { &[AVERAGE, UTILIZATION, "value"] };
-        let field = fields.iter().copied().find(|field| !wanted[*field].is_null())?;
-        let resource = own["name"].as_str();
+        let metric = &spec[source];
+        let target = &metric["target"];
+        let is_total = source == "object" && target["type"] != "AverageValue";
+        let fields = if is_total { &["value"][..] } else { &[AVERAGE, UTILIZATION, "value"] };
+        let field = fields.iter().copied().find(|field| !target[*field].is_null())?;
+        let resource = metric["name"].as_str();
         let unit = match (field, resource) {
-            (UTILIZATION, _) => Unit::Percent,
-            (_, Some("cpu")) => Unit::Cores,
-            (_, Some("memory")) => Unit::Bytes,
-            _ => Unit::Count,
+            (UTILIZATION, _) => ValueUnit::Percent,
+            (_, Some("cpu")) => ValueUnit::Cores,
+            (_, Some("memory")) => ValueUnit::Bytes,
+            _ => ValueUnit::Count,
         };
-        Some(Reading {
-            name: resource.or_else(|| own["metric"]["name"].as_str())?.to_owned(),
-            container: own["container"].as_str().map(str::to_owned),
+        Some(MetricReading {
+            name: resource.or_else(|| metric["metric"]["name"].as_str())?.to_owned(),
+            container: metric["container"].as_str().map(str::to_owned),
             source,
             field,
             unit,
-            target: thousandths(field, &wanted[field]).filter(|target| *target > 0)?,
+            target: parse_milli_value(field, &target[field]).filter(|target| *target > 0)?,
             value: None,
         })
     }
 
-    /// The same with the value of its entry in `status.currentMetrics`.
-    pub(super) fn measured(&self, status: Option<&Value>) -> Reading {
+    /// Returns a copy with the value from its entry in `status.currentMetrics`.
+    pub(super) fn with_status(&self, status: Option<&Value>) -> MetricReading {
         let value = status.map(|status| &status[self.source]["current"][self.field]);
-        Reading { value: value.and_then(|value| thousandths(self.field, value)), ..self.clone() }
+        MetricReading {
+            value: value.and_then(|value| parse_milli_value(self.field, value)),
+            ..self.clone()
+        }
     }
 
-    /// Whether both measure the same, whatever their targets.
-    pub(crate) fn is_same(&self, other: &Reading) -> bool {
+    /// Ignores the targets.
+    pub(crate) fn is_same_metric(&self, other: &MetricReading) -> bool {
         (&self.name, &self.container, self.source, self.field)
             == (&other.name, &other.container, other.source, other.field)
     }
 
-    /// Whether requests drive it.
     pub(super) fn is_cpu(&self) -> bool {
         self.is_resource() && self.name == "cpu"
     }
@@ -90,14 +92,16 @@ impl Reading {
         matches!(self.source, "resource" | "containerResource")
     }
 
-    /// Its name on screen.
+    /// The metric's display name.
     pub(crate) fn label(&self, lang: Lang) -> String {
         let name = match self.name.as_str() {
             "cpu" if self.is_resource() => "CPU",
             "memory" if self.is_resource() => W::Memory.text(lang),
             name => name,
         };
-        self.container.as_ref().map_or_else(|| name.to_owned(), |own| format!("{name} ({own})"))
+        self.container
+            .as_ref()
+            .map_or_else(|| name.to_owned(), |container| format!("{name} ({container})"))
     }
 
     /// The measured value divided by the target, as the controller computes it.

@@ -17,10 +17,10 @@ mod load;
 mod metric;
 mod sentences;
 
-pub use causes::{Cause, behind_scaling};
-pub(crate) use decision::{Decision, decisions};
-pub(crate) use load::Load;
-pub(crate) use metric::Reading;
+pub use causes::{CausalLink, extend_with_scaling_causes};
+pub(crate) use decision::{ScalingDecision, decisions};
+pub(crate) use load::ClientLoad;
+pub(crate) use metric::MetricReading;
 
 use crate::api::{HorizontalPodAutoscaler, Kind, ObjectKey};
 

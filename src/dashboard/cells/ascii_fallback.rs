@@ -2,27 +2,25 @@
 
 use ratatui::buffer::Buffer;
 
-/// Rewrites every cell.
-pub(super) fn rewrite(buffer: &mut Buffer) {
+pub(super) fn convert_to_ascii(buffer: &mut Buffer) {
     for cell in &mut buffer.content {
         let symbol = cell.symbol();
         if !symbol.is_ascii() {
-            let plain: String = symbol.chars().take(1).map(plain).collect();
-            cell.set_symbol(&plain);
+            let ascii: String = symbol.chars().take(1).map(to_ascii_char).collect();
+            cell.set_symbol(&ascii);
         }
     }
 }
 
-/// The letter of ASCII that stands for a letter.
-pub(crate) fn plain(letter: char) -> char {
-    match letter {
-        'ç' | 'Ç' => keep_case(letter, 'c'),
-        'ğ' | 'Ğ' => keep_case(letter, 'g'),
+pub(crate) fn to_ascii_char(ch: char) -> char {
+    match ch {
+        'ç' | 'Ç' => keep_case(ch, 'c'),
+        'ğ' | 'Ğ' => keep_case(ch, 'g'),
         'ı' => 'i',
         'İ' => 'I',
-        'ö' | 'Ö' => keep_case(letter, 'o'),
-        'ş' | 'Ş' => keep_case(letter, 's'),
-        'ü' | 'Ü' => keep_case(letter, 'u'),
+        'ö' | 'Ö' => keep_case(ch, 'o'),
+        'ş' | 'Ş' => keep_case(ch, 's'),
+        'ü' | 'Ü' => keep_case(ch, 'u'),
         'â' => 'a',
         'î' => 'i',
         'û' => 'u',
@@ -51,13 +49,13 @@ pub(crate) fn plain(letter: char) -> char {
         '“' | '”' => '"',
         '‘' | '’' => '\'',
         'µ' => 'u',
-        letter if letter.is_ascii() => letter,
+        ch if ch.is_ascii() => ch,
         _ => '?',
     }
 }
 
-fn keep_case(letter: char, plain: char) -> char {
-    if letter.is_uppercase() { plain.to_ascii_uppercase() } else { plain }
+fn keep_case(ch: char, ascii: char) -> char {
+    if ch.is_uppercase() { ascii.to_ascii_uppercase() } else { ascii }
 }
 
 #[cfg(test)]
@@ -65,8 +63,8 @@ mod tests {
     use super::*;
 
     #[test]
-    fn turkish_stays_readable() {
-        let text: String = "Düğüm çöktü: İŞÇİ ığ → …".chars().map(plain).collect();
+    fn turkish_text_is_transliterated() {
+        let text: String = "Düğüm çöktü: İŞÇİ ığ → …".chars().map(to_ascii_char).collect();
         assert_eq!(text, "Dugum coktu: ISCI ig > ~");
     }
 }

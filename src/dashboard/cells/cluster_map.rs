@@ -1,76 +1,76 @@
 //! Draws the cluster map: machines with their resource bars, and their contents as wrapping cells.
 
-use crate::dashboard::page_model::{Bar, Cell, Machine, Map, Role};
-use crate::dashboard::selectable_lines::Stop;
+use crate::dashboard::page_model::{Bar, Cell, MachineBox, MachineMap, Role};
+use crate::dashboard::selectable_lines::LineSelection;
 
-use super::page_to_lines::Room;
-use super::styled_line::{Bit, Line, cut, cut_text, width};
+use super::page_to_lines::LayoutOptions;
+use super::styled_line::{StyledLine, StyledSpan, truncate, truncate_text, width};
 
-/// The lines of a map; on wide screens machines stand in boxes.
-pub(super) fn lines(map: &Map, room: Room) -> Vec<Line> {
-    let boxed = room.boxed;
+/// On wide screens each machine is drawn in a box.
+pub(super) fn map_lines(map: &MachineMap, layout: LayoutOptions) -> Vec<StyledLine> {
+    let boxed = layout.boxed;
     let mut out = Vec::new();
     for (number, group) in map.groups.iter().enumerate() {
         if number > 0 && boxed {
-            out.push(Line::default());
+            out.push(StyledLine::default());
         }
-        out.push(Line::of(&cut_text(&group.title, room.width)));
+        out.push(StyledLine::from_text(&truncate_text(&group.title, layout.width)));
         for machine in &group.machines {
             if boxed {
-                out.extend(in_box(machine, room));
+                out.extend(boxed_machine_lines(machine, layout));
             } else {
-                out.extend(content(machine, room, 2));
+                out.extend(machine_lines(machine, layout, 2));
             }
         }
     }
     out
 }
 
-/// Title and notes, bars, cells.
-fn content(machine: &Machine, room: Room, indent: usize) -> Vec<Line> {
-    let stop = machine.target.clone().map(Stop::On);
+/// Renders a machine's title, notes, resource bars and cells.
+fn machine_lines(machine: &MachineBox, layout: LayoutOptions, indent: usize) -> Vec<StyledLine> {
+    let stop = machine.target.clone().map(LineSelection::On);
     let mut out = Vec::new();
-    let mut head = Line::default();
-    head.text(&machine.title);
+    let mut head = StyledLine::default();
+    head.push_text(&machine.title);
     let mut notes = machine.notes.iter().peekable();
     while let Some(note) = notes.peek() {
-        if head.width() + 2 + width(&note.letters()) > room.width {
+        if head.width() + 2 + width(&note.letters()) > layout.width {
             break;
         }
-        head.put(Role::Plain, "  ");
-        head.text(note);
+        head.push(Role::Plain, "  ");
+        head.push_text(note);
         notes.next();
     }
-    out.push(head.with(stop));
+    out.push(head.with_selection(stop));
     for note in notes {
-        let mut line = Line::default();
-        line.pad(indent);
-        line.text(&cut_text(note, room.width.saturating_sub(indent)));
+        let mut line = StyledLine::default();
+        line.pad_to(indent);
+        line.push_text(&truncate_text(note, layout.width.saturating_sub(indent)));
         out.push(line);
     }
-    out.extend(bars(&machine.bars, room, indent));
-    out.extend(cells(&machine.cells, room, indent));
+    out.extend(resource_bar_lines(&machine.bars, layout, indent));
+    out.extend(cell_lines(&machine.cells, layout, indent));
     out
 }
 
-/// All bars on one line where they fit, else one a line.
-fn bars(bars: &[Bar], room: Room, indent: usize) -> Vec<Line> {
-    let mut out: Vec<Line> = Vec::new();
+/// Puts as many bars on each line as fit.
+fn resource_bar_lines(bars: &[Bar], layout: LayoutOptions, indent: usize) -> Vec<StyledLine> {
+    let mut out: Vec<StyledLine> = Vec::new();
     for bar in bars {
-        let mut one = Line::default();
-        one.put(Role::Faint, format!("{} ", bar.name));
-        one.put(Role::Accent, filled(bar, room.ascii));
-        one.put(Role::Plain, format!(" {}", bar.words));
-        let fits = |line: &Line| line.width() + 2 + one.width() <= room.width;
+        let mut bar_line = StyledLine::default();
+        bar_line.push(Role::Faint, format!("{} ", bar.name));
+        bar_line.push(Role::Accent, format_bar(bar, layout.ascii));
+        bar_line.push(Role::Plain, format!(" {}", bar.words));
+        let fits = |line: &StyledLine| line.width() + 2 + bar_line.width() <= layout.width;
         match out.last_mut().filter(|line| fits(line)) {
             Some(line) => {
-                line.put(Role::Plain, "  ");
-                line.bits.extend(one.bits);
+                line.push(Role::Plain, "  ");
+                line.spans.extend(bar_line.spans);
             }
             None => {
-                let mut line = Line::default();
-                line.pad(indent);
-                line.bits.extend(one.bits);
+                let mut line = StyledLine::default();
+                line.pad_to(indent);
+                line.spans.extend(bar_line.spans);
                 out.push(line);
             }
         }
@@ -78,8 +78,8 @@ fn bars(bars: &[Bar], room: Room, indent: usize) -> Vec<Line> {
     out
 }
 
-/// Six cells; something used is never shown as nothing, and only what is full as full.
-fn filled(bar: &Bar, ascii: bool) -> String {
+/// A six-cell bar that is empty only at zero usage and full only at capacity.
+fn format_bar(bar: &Bar, ascii: bool) -> String {
     const CELLS: u64 = 6;
     let share = (bar.used.min(bar.of) * CELLS).checked_div(bar.of).unwrap_or(0);
     let share = if bar.used > 0 { share.max(1) } else { 0 };
@@ -89,24 +89,24 @@ fn filled(bar: &Bar, ascii: bool) -> String {
     format!("{}{}", full.repeat(share), empty.repeat(free))
 }
 
-fn cells(cells: &[Cell], room: Room, indent: usize) -> Vec<Line> {
-    let most = room.width.saturating_sub(indent);
-    let mut out: Vec<Line> = Vec::new();
+fn cell_lines(cells: &[Cell], layout: LayoutOptions, indent: usize) -> Vec<StyledLine> {
+    let max = layout.width.saturating_sub(indent);
+    let mut out: Vec<StyledLine> = Vec::new();
     for cell in cells {
-        let sign = cell.role.sign(room.ascii).map(|sign| format!("{sign} ")).unwrap_or_default();
-        let words = cut(&format!("{sign}{} {}", cell.name, cell.word), most);
-        let stop = cell.target.clone().map(Stop::On);
-        let fits = |line: &Line| line.width() + 2 + width(&words) <= room.width;
-        let bit = Bit { text: words.clone(), role: cell.role, stop };
+        let sign = cell.role.sign(layout.ascii).map(|sign| format!("{sign} ")).unwrap_or_default();
+        let text = truncate(&format!("{sign}{} {}", cell.name, cell.word), max);
+        let stop = cell.target.clone().map(LineSelection::On);
+        let fits = |line: &StyledLine| line.width() + 2 + width(&text) <= layout.width;
+        let span = StyledSpan { text: text.clone(), role: cell.role, stop };
         match out.last_mut().filter(|line| fits(line)) {
             Some(line) => {
-                line.put(Role::Plain, "  ");
-                line.bits.push(bit);
+                line.push(Role::Plain, "  ");
+                line.spans.push(span);
             }
             None => {
-                let mut line = Line::default();
-                line.pad(indent);
-                line.bits.push(bit);
+                let mut line = StyledLine::default();
+                line.pad_to(indent);
+                line.spans.push(span);
                 out.push(line);
             }
         }
@@ -114,27 +114,26 @@ fn cells(cells: &[Cell], room: Room, indent: usize) -> Vec<Line> {
     out
 }
 
-/// The same with a frame around it.
-fn in_box(machine: &Machine, room: Room) -> Vec<Line> {
-    let inner = Room { width: room.width.saturating_sub(4), ..room };
-    let (corners, bar, side) = if room.ascii {
+fn boxed_machine_lines(machine: &MachineBox, layout: LayoutOptions) -> Vec<StyledLine> {
+    let inner = LayoutOptions { width: layout.width.saturating_sub(4), ..layout };
+    let (corners, bar, side) = if layout.ascii {
         (["+", "+", "+", "+"], "-", "|")
     } else {
         (["┌", "┐", "└", "┘"], "─", "│")
     };
     let edge = |left: &str, right: &str| {
-        let mut line = Line::default();
-        let middle = bar.repeat(room.width.saturating_sub(2));
-        line.put(Role::Faint, format!("{left}{middle}{right}"));
+        let mut line = StyledLine::default();
+        let middle = bar.repeat(layout.width.saturating_sub(2));
+        line.push(Role::Faint, format!("{left}{middle}{right}"));
         line
     };
     let mut out = vec![edge(corners[0], corners[1])];
-    for line in content(machine, inner, 1) {
-        let mut framed = Line::default().with(line.stop.clone());
-        framed.put(Role::Faint, format!("{side} "));
-        framed.bits.extend(line.bits);
-        framed.pad(room.width.saturating_sub(1));
-        framed.put(Role::Faint, side);
+    for line in machine_lines(machine, inner, 1) {
+        let mut framed = StyledLine::default().with_selection(line.stop.clone());
+        framed.push(Role::Faint, format!("{side} "));
+        framed.spans.extend(line.spans);
+        framed.pad_to(layout.width.saturating_sub(1));
+        framed.push(Role::Faint, side);
         out.push(framed);
     }
     out.push(edge(corners[2], corners[3]));
@@ -146,12 +145,12 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_bar_is_empty_only_for_nothing_and_full_only_for_all() {
-        let bar = |used, of| Bar { name: String::new(), used, of, words: String::new() };
-        assert_eq!(filled(&bar(0, 4), true), "------");
-        assert_eq!(filled(&bar(1, 1000), true), "#-----");
-        assert_eq!(filled(&bar(999, 1000), true), "#####-");
-        assert_eq!(filled(&bar(4, 4), true), "######");
-        assert_eq!(filled(&bar(9, 0), true), "#-----");
+    fn bar_is_empty_only_at_zero_and_full_only_at_capacity() {
+        let bar = |used, total| Bar { name: String::new(), used, of: total, words: String::new() };
+        assert_eq!(format_bar(&bar(0, 4), true), "------");
+        assert_eq!(format_bar(&bar(1, 1000), true), "#-----");
+        assert_eq!(format_bar(&bar(999, 1000), true), "#####-");
+        assert_eq!(format_bar(&bar(4, 4), true), "######");
+        assert_eq!(format_bar(&bar(9, 0), true), "#-----");
     }
 }

@@ -1,62 +1,64 @@
-//! Draws the kubectl prompt: below the panels, or in their place on a low screen.
+//! Draws the kubectl prompt below the panels, or instead of them on a short screen.
 
 use ratatui::layout::{Constraint, Layout, Rect};
 
 use crate::dashboard::page_model::{Role, Text};
 use crate::dashboard::screen_model::{Console, console_rows};
 
-use super::Brush;
+use super::ScreenRenderer;
 use super::picture::Footer;
-use super::screen_chrome::tail;
-use super::styled_line::{Line, width};
+use super::screen_chrome::truncate_start;
+use super::styled_line::{StyledLine, width};
 
 const LABEL: &str = "kubectl❯ ";
 
-impl Brush<'_> {
-    /// Everything above the key bar, while the prompt is open.
-    pub(super) fn with_console(&mut self, console: &Console, area: Rect) {
+impl ScreenRenderer<'_> {
+    /// Draws everything above the key bar while the prompt is open.
+    pub(super) fn draw_body_with_console(&mut self, console: &Console, area: Rect) {
         let (rows, is_beside_panels) = console_rows(area.height + 1);
-        let own = Constraint::Length(rows);
+        let height = Constraint::Length(rows);
         if is_beside_panels {
-            let [above, own] = Layout::vertical([Constraint::Min(0), own]).areas(area);
-            self.body(above);
-            self.console(console, own);
+            let [above, prompt_area] = Layout::vertical([Constraint::Min(0), height]).areas(area);
+            self.draw_body(above);
+            self.draw_console(console, prompt_area);
             return;
         }
-        let own = self.frame(area, Footer::Axis);
-        let output = self.console(console, own);
-        if let Some(over) = &self.screen.overlay {
-            self.over(over, own);
+        let prompt_area = self.draw_frame(area, Footer::Axis);
+        let output = self.draw_console(console, prompt_area);
+        if let Some(overlay) = &self.screen.overlay {
+            self.draw_overlay(overlay, prompt_area);
         }
-        self.notice(output);
+        self.draw_notice(output);
     }
 
     /// Returns the area of the output. It has no side borders, so that it can be copied.
-    fn console(&mut self, console: &Console, area: Rect) -> Rect {
-        let one = Constraint::Length(1);
-        let [title, output, input] = Layout::vertical([one, Constraint::Min(0), one]).areas(area);
-        let room = usize::from(area.width);
-        let mut rule = Line::default();
-        rule.put(Role::Title, format!("── {} ", console.title));
-        rule.put(Role::Faint, "─".repeat(room));
-        self.line(title, &rule, None);
+    fn draw_console(&mut self, console: &Console, area: Rect) -> Rect {
+        let one_row = Constraint::Length(1);
+        let [title, output, input] =
+            Layout::vertical([one_row, Constraint::Min(0), one_row]).areas(area);
+        let available_width = usize::from(area.width);
+        let mut rule = StyledLine::default();
+        rule.push(Role::Title, format!("── {} ", console.title));
+        rule.push(Role::Faint, "─".repeat(available_width));
+        self.draw_line(title, &rule, None);
         for (text, row) in console.rows.iter().zip(output.rows()) {
-            self.line(row, &Line::of(text), None);
+            self.draw_line(row, &StyledLine::from_text(text), None);
         }
         let (before, after) = &console.input;
-        // Some of what follows the cursor stays in sight.
-        let room = room.saturating_sub(width(LABEL) + 1 + width(after).min(room / 4));
+        // Keep some of the text after the cursor visible.
+        let available_width = available_width
+            .saturating_sub(width(LABEL) + 1 + width(after).min(available_width / 4));
         let line = match &console.status {
             Some(status) => Text::state(Role::Waiting, status, self.screen.ascii),
             None if !console.placeholder.is_empty() => Text::new(Role::Act, LABEL)
                 .and(Role::Key, "▏")
                 .and(Role::Faint, console.placeholder.as_str()),
             None => Text::new(Role::Act, LABEL)
-                .and(Role::Strong, tail(before, room))
+                .and(Role::Strong, truncate_start(before, available_width))
                 .and(Role::Key, "▏")
                 .and(Role::Strong, after.as_str()),
         };
-        self.text(input, &line);
+        self.draw_text(input, &line);
         output
     }
 }

@@ -1,168 +1,181 @@
 //! Draws a flow diagram: a box per stage, arrows between them, and a gap where the flow stops.
 
-use crate::dashboard::flow_diagram_model::{Diagram, Passing, Station};
-use crate::dashboard::page_model::{Role, Text, Tier};
-use crate::dashboard::selectable_lines::Stop;
+use crate::dashboard::flow_diagram_model::{Diagram, FlowStage, StageOutcome};
+use crate::dashboard::page_model::{Role, SizeTier, Text};
+use crate::dashboard::selectable_lines::LineSelection;
 
-use super::page_to_lines::Room;
-use super::styled_line::{Line, cut, cut_text, width, wrap};
+use super::page_to_lines::LayoutOptions;
+use super::styled_line::{StyledLine, truncate, truncate_text, width, wrap};
 
-/// Rows inside a box. Always so many, so that nothing below moves when another way is shown.
-const ROWS: usize = 3;
-/// In less room than this the stations are their names alone.
-const BOXES_FROM: usize = 66;
-/// A sentence is given two rows in less room than this, and one in more.
-const ONE_ROW_FROM: usize = 100;
-/// A longer word is a name, and may be broken.
-const WORD_MAX: usize = 13;
-/// The widest that a box gets.
-const BOX_MAX: usize = 32;
+/// Fixed, so that the content below does not move when another path is shown.
+const BOX_ROWS: usize = 3;
+/// Below this width only the stage names are shown.
+const MIN_WIDTH_FOR_BOXES: usize = 66;
+/// The caption gets two rows below this width, and otherwise one.
+const WIDE_LAYOUT_WIDTH: usize = 100;
+/// A longer word is assumed to be a name and may be wrapped.
+const MAX_WORD_WIDTH: usize = 13;
+const MAX_BOX_WIDTH: usize = 32;
 
-/// The lines of a diagram.
-pub(super) fn lines(diagram: &Diagram, room: Room) -> Vec<Line> {
-    let stop = diagram.target.clone().map(Stop::On);
-    let said = if diagram.says.0.is_empty() { Vec::new() } else { wrap(&diagram.says, room.width) };
-    let mut out: Vec<Line> = said.iter().map(Line::of).collect();
+pub(super) fn diagram_lines(diagram: &Diagram, layout: LayoutOptions) -> Vec<StyledLine> {
+    let stop = diagram.target.clone().map(LineSelection::On);
+    let caption =
+        if diagram.says.0.is_empty() { Vec::new() } else { wrap(&diagram.says, layout.width) };
+    let mut out: Vec<StyledLine> = caption.iter().map(StyledLine::from_text).collect();
     if !diagram.stations.is_empty() {
-        if out.len() == 1 && room.width < ONE_ROW_FROM {
-            out.push(Line::default());
+        if out.len() == 1 && layout.width < WIDE_LAYOUT_WIDTH {
+            out.push(StyledLine::default());
         }
-        match widths(&diagram.stations, room) {
-            Some((widths, margin)) => out.extend(boxes(&diagram.stations, (&widths, margin), room)),
-            None => out.extend(names(&diagram.stations, room)),
+        match box_widths(&diagram.stations, layout) {
+            Some((widths, margin)) => {
+                out.extend(box_lines(&diagram.stations, (&widths, margin), layout))
+            }
+            None => out.extend(name_only_lines(&diagram.stations, layout)),
         }
     }
     if let Some(first) = out.first_mut() {
-        (first.stop, first.read) = (stop, true);
+        (first.stop, first.is_prose) = (stop, true);
     }
     if diagram.stations.is_empty() {
         return out;
     }
-    if room.tier > Tier::Normal || room.boxed {
-        out.push(Line::default());
+    if layout.tier > SizeTier::Normal || layout.boxed {
+        out.push(StyledLine::default());
     }
     out
 }
 
-/// What stands between two stations.
-fn arrow(before: &Station, room: Room) -> String {
-    let long = if room.width < ONE_ROW_FROM { 2 } else { 4 };
+/// The connector between two stages.
+fn arrow(before: &FlowStage, layout: LayoutOptions) -> String {
+    let length = if layout.width < WIDE_LAYOUT_WIDTH { 2 } else { 4 };
     match before.passing {
-        Passing::Stops | Passing::Unreached => " ".repeat(long),
-        Passing::Plain | Passing::Passes | Passing::Holds | Passing::Skipped => {
-            format!("{}▶", "─".repeat(long - 1))
+        StageOutcome::Stops | StageOutcome::Unreached => " ".repeat(length),
+        StageOutcome::Plain
+        | StageOutcome::Passes
+        | StageOutcome::Holds
+        | StageOutcome::Skipped => {
+            format!("{}▶", "─".repeat(length - 1))
         }
     }
 }
 
-/// The stations by their names and signs.
-fn names(stations: &[Station], room: Room) -> Vec<Line> {
+/// Renders each stage as an icon and a name.
+fn name_only_lines(stations: &[FlowStage], layout: LayoutOptions) -> Vec<StyledLine> {
     let mut out = Vec::new();
-    let mut line = Line::default();
-    for (place, station) in stations.iter().enumerate() {
+    let mut line = StyledLine::default();
+    for (index, station) in stations.iter().enumerate() {
         let (sign, role) = station.passing.look();
         let name = format!("{sign}{}", station.name);
-        if place > 0 {
-            line.put(Role::Faint, format!("{} ", arrow(&stations[place - 1], room)));
+        if index > 0 {
+            line.push(Role::Faint, format!("{} ", arrow(&stations[index - 1], layout)));
         }
-        if line.width() + width(&name) > room.width {
+        if line.width() + width(&name) > layout.width {
             out.push(std::mem::take(&mut line));
         }
-        line.put(role, name);
-        line.put(Role::Plain, " ");
+        line.push(role, name);
+        line.push(Role::Plain, " ");
     }
     out.push(line);
     out
 }
 
-/// How wide each box is, and how many blanks stand inside its sides. Names come first, then words, then
-/// the lines below them. None where there is no room for boxes.
-fn widths(stations: &[Station], room: Room) -> Option<(Vec<usize>, usize)> {
-    let arrows: usize = stations.iter().skip(1).map(|one| width(&arrow(one, room))).sum();
-    let free = room.width.checked_sub(arrows).filter(|_| room.width >= BOXES_FROM)?;
-    let mut widths: Vec<usize> = stations.iter().map(|one| width(&one.name).max(6) + 4).collect();
+/// Returns the width of each box and their inner padding, or `None` if boxes don't fit. Space goes to names
+/// first, then statuses, then details.
+fn box_widths(stations: &[FlowStage], layout: LayoutOptions) -> Option<(Vec<usize>, usize)> {
+    let arrows: usize = stations.iter().skip(1).map(|station| width(&arrow(station, layout))).sum();
+    let free = layout.width.checked_sub(arrows).filter(|_| layout.width >= MIN_WIDTH_FOR_BOXES)?;
+    let mut widths: Vec<usize> =
+        stations.iter().map(|station| width(&station.name).max(6) + 4).collect();
     let mut left = free.checked_sub(widths.iter().sum())?;
-    let needs: Vec<[usize; 3]> = stations.iter().map(needs).collect();
-    let lacks = needs.iter().zip(&widths).map(|(needs, has)| (needs[0] + 4).saturating_sub(*has));
-    let margin = usize::from(lacks.sum::<usize>() <= left);
+    let needs: Vec<[usize; 3]> = stations.iter().map(preferred_widths).collect();
+    let shortfalls =
+        needs.iter().zip(&widths).map(|(needs, current)| (needs[0] + 4).saturating_sub(*current));
+    let margin = usize::from(shortfalls.sum::<usize>() <= left);
     for round in 0..3 {
-        let wanted: Vec<usize> =
-            needs.iter().map(|needs| (needs[round] + 2 + 2 * margin).min(BOX_MAX)).collect();
+        let preferred: Vec<usize> =
+            needs.iter().map(|needs| (needs[round] + 2 + 2 * margin).min(MAX_BOX_WIDTH)).collect();
         while left > 0 {
-            let wanting = (0..widths.len()).filter(|place| widths[*place] < wanted[*place]);
-            // Who lacks least comes first: a whole word is worth more than two that are cut.
-            let Some(place) = wanting.min_by_key(|place| wanted[*place] - widths[*place]) else {
+            let too_narrow = (0..widths.len()).filter(|index| widths[*index] < preferred[*index]);
+            // Widen the box that needs the least first: one complete word is better than two truncated ones.
+            let Some(index) = too_narrow.min_by_key(|index| preferred[*index] - widths[*index])
+            else {
                 break;
             };
-            widths[place] += 1;
+            widths[index] += 1;
             left -= 1;
         }
     }
     Some((widths, margin))
 }
 
-/// The room that a station wants inside: at least, for all that it says, and where there is plenty.
-fn needs(station: &Station) -> [usize; 3] {
+/// A stage's inner widths: the minimum, enough for all its text, and a generous one.
+fn preferred_widths(station: &FlowStage) -> [usize; 3] {
     let word = width(station.passing.look().0) + width(&station.word);
     let more = station.more.iter().map(|line| width(line)).max().unwrap_or(0);
-    let usual = more.min(WORD_MAX - 3).max(word.min(WORD_MAX));
-    [usual, word.max(more), WORD_MAX + 2]
+    let minimum = more.min(MAX_WORD_WIDTH - 3).max(word.min(MAX_WORD_WIDTH));
+    [minimum, word.max(more), MAX_WORD_WIDTH + 2]
 }
 
-/// What stands in a box, row by row. Lines are broken as long as every one keeps a row.
-fn inside(station: &Station, room: usize) -> Vec<Text> {
+/// Wraps long lines only if every line still gets a row.
+fn box_contents(station: &FlowStage, max_width: usize) -> Vec<Text> {
     let (sign, role) = station.passing.look();
     let word = Text::new(role, format!("{sign}{}", station.word));
     let rest = if role == Role::Faint { Role::Faint } else { Role::Plain };
     let more = station.more.iter().map(|line| Text::new(rest, line.as_str()));
-    let all: Vec<Text> = std::iter::once(word).chain(more).take(ROWS).collect();
-    let mut spare = ROWS - all.len();
+    let texts: Vec<Text> = std::iter::once(word).chain(more).take(BOX_ROWS).collect();
+    let mut spare = BOX_ROWS - texts.len();
     let mut rows = Vec::new();
-    for text in all {
-        let parts = wrap(&text, room);
+    for text in texts {
+        let parts = wrap(&text, max_width);
         if parts.len() <= spare + 1 {
             spare -= parts.len() - 1;
-            rows.extend(parts.iter().map(|part| cut_text(part, room)));
+            rows.extend(parts.iter().map(|part| truncate_text(part, max_width)));
         } else {
-            rows.push(cut_text(&text, room));
+            rows.push(truncate_text(&text, max_width));
         }
     }
     rows
 }
 
-/// The corners and sides of a box: heavy where the way ends, with gaps where it does not lead.
-const fn frame(passing: Passing) -> (Role, [&'static str; 6]) {
+/// The border is heavy where the flow stops, and dashed for stages that it skips or never reaches.
+const fn border_style(passing: StageOutcome) -> (Role, [&'static str; 6]) {
     const THIN: [&str; 6] = ["╭", "╮", "╰", "╯", "─", "│"];
     match passing {
-        Passing::Plain | Passing::Passes => (Role::Faint, THIN),
-        Passing::Holds => (Role::Warning, THIN),
-        Passing::Stops => (Role::Bad, ["╔", "╗", "╚", "╝", "═", "║"]),
-        Passing::Skipped | Passing::Unreached => (Role::Faint, ["╭", "╮", "╰", "╯", "╌", "╎"]),
+        StageOutcome::Plain | StageOutcome::Passes => (Role::Faint, THIN),
+        StageOutcome::Holds => (Role::Warning, THIN),
+        StageOutcome::Stops => (Role::Bad, ["╔", "╗", "╚", "╝", "═", "║"]),
+        StageOutcome::Skipped | StageOutcome::Unreached => {
+            (Role::Faint, ["╭", "╮", "╰", "╯", "╌", "╎"])
+        }
     }
 }
 
-fn boxes(stations: &[Station], (widths, margin): (&[usize], usize), room: Room) -> Vec<Line> {
-    let mut out = vec![Line::default(); ROWS + 2];
-    for (place, (station, wide)) in stations.iter().zip(widths).enumerate() {
-        let (edge, [top_left, top_right, left, right, line, side]) = frame(station.passing);
-        let start = out.iter().map(Line::width).max().unwrap_or(0);
-        out.iter_mut().for_each(|row| row.pad(start));
-        let name = format!(" {} ", cut(&station.name, wide - 4));
+fn box_lines(
+    stations: &[FlowStage],
+    (widths, margin): (&[usize], usize),
+    layout: LayoutOptions,
+) -> Vec<StyledLine> {
+    let mut out = vec![StyledLine::default(); BOX_ROWS + 2];
+    for (index, (station, box_width)) in stations.iter().zip(widths).enumerate() {
+        let (edge, [top_left, top_right, left, right, line, side]) = border_style(station.passing);
+        let start = out.iter().map(StyledLine::width).max().unwrap_or(0);
+        out.iter_mut().for_each(|row| row.pad_to(start));
+        let name = format!(" {} ", truncate(&station.name, box_width - 4));
         let quiet = station.passing.look().1 == Role::Faint;
-        out[0].put(edge, top_left);
-        out[0].put(if quiet { Role::Faint } else { Role::Strong }, name.as_str());
-        out[0].put(edge, format!("{}{top_right}", line.repeat(wide - 2 - width(&name))));
-        let texts = inside(station, wide - 2 - 2 * margin);
-        for (number, row) in out[1..=ROWS].iter_mut().enumerate() {
-            row.put(edge, side);
-            row.pad(start + 1 + margin);
-            texts.get(number).into_iter().for_each(|text| row.text(text));
-            row.pad(start + wide - 1);
-            row.put(edge, side);
+        out[0].push(edge, top_left);
+        out[0].push(if quiet { Role::Faint } else { Role::Strong }, name.as_str());
+        out[0].push(edge, format!("{}{top_right}", line.repeat(box_width - 2 - width(&name))));
+        let texts = box_contents(station, box_width - 2 - 2 * margin);
+        for (number, row) in out[1..=BOX_ROWS].iter_mut().enumerate() {
+            row.push(edge, side);
+            row.pad_to(start + 1 + margin);
+            texts.get(number).into_iter().for_each(|text| row.push_text(text));
+            row.pad_to(start + box_width - 1);
+            row.push(edge, side);
         }
-        out[ROWS + 1].put(edge, format!("{left}{}{right}", line.repeat(wide - 2)));
-        if place + 1 < stations.len() {
-            out[ROWS.div_ceil(2)].put(Role::Good, arrow(station, room));
+        out[BOX_ROWS + 1].push(edge, format!("{left}{}{right}", line.repeat(box_width - 2)));
+        if index + 1 < stations.len() {
+            out[BOX_ROWS.div_ceil(2)].push(Role::Good, arrow(station, layout));
         }
     }
     out

@@ -4,59 +4,62 @@ use ratatui::layout::{Constraint, Layout, Rect};
 use ratatui::style::Modifier;
 use ratatui::widgets::{Clear, Widget as _};
 
-use crate::dashboard::lesson_card::{LessonCard, Paragraph, Place, Row};
+use crate::dashboard::lesson_card::{CardPlacement, LessonCard, LessonRow, Paragraph};
 use crate::dashboard::lesson_panel::sentences;
 use crate::dashboard::page_model::{Role, Text};
 use crate::dashboard::picture::Picture;
 
-use super::Brush;
-use super::styled_line::{Line, width, wrap};
+use super::ScreenRenderer;
+use super::styled_line::{StyledLine, width, wrap};
 
 /// Longer lines are hard to read.
 const TEXT_COLUMNS: u16 = 92;
 const MARGIN: u16 = 2;
 /// The title, the step indicator and the rule above a page.
 const HEAD_ROWS: u16 = 3;
-/// The rows in which the picture of a cluster is whole.
+/// The height of the complete cluster diagram.
 const PICTURE_ROWS: u16 = 22;
-/// On a low screen the text covers what stands below the picture's machines.
+/// On a short screen the text covers the rows below the diagram's machines.
 const COVER_ROWS: u16 = 5;
-const CARD_ROWS_MAX: u16 = 10;
+const MAX_CARD_ROWS: u16 = 10;
 
-/// The rows of the text below a run, with its heading, and whether the picture has room above them.
+/// The height of the lesson card, including its heading, and whether the diagram fits above it.
 fn card_rows(rows: u16) -> (u16, bool) {
     // The step indicator and the key bar take one each.
     match rows.saturating_sub(PICTURE_ROWS + 2) {
-        left @ COVER_ROWS.. => (left.min(CARD_ROWS_MAX), true),
+        left @ COVER_ROWS.. => (left.min(MAX_CARD_ROWS), true),
         _ => (COVER_ROWS, false),
     }
 }
 
-/// The pages of a text on a screen of this size; at least one.
-pub(in crate::dashboard) fn pages(
-    all: &[Paragraph],
-    place: Place,
+/// Always returns at least one page.
+pub(in crate::dashboard) fn paginate(
+    paragraphs: &[Paragraph],
+    placement: CardPlacement,
     (columns, rows): (u16, u16),
-) -> Vec<Vec<Row>> {
-    let room = usize::from(columns.min(TEXT_COLUMNS).saturating_sub(MARGIN));
-    let height = match place {
-        Place::Page | Place::Nowhere => rows.saturating_sub(HEAD_ROWS + 1),
-        Place::Below => card_rows(rows).0 - 1,
+) -> Vec<Vec<LessonRow>> {
+    let available_width = usize::from(columns.min(TEXT_COLUMNS).saturating_sub(MARGIN));
+    let height = match placement {
+        CardPlacement::Page | CardPlacement::Nowhere => rows.saturating_sub(HEAD_ROWS + 1),
+        CardPlacement::Below => card_rows(rows).0 - 1,
     };
     let height = usize::from(height.max(1));
-    let all: Vec<Paragraph> = all.iter().flat_map(|one| split(one, room, height)).collect();
-    let (mut pages, mut page) = (Vec::new(), Vec::<Row>::new());
-    for group in all.chunk_by(|before, next| next.is_joined || before.introduces) {
+    let paragraphs: Vec<Paragraph> = paragraphs
+        .iter()
+        .flat_map(|paragraph| split_at_sentences(paragraph, available_width, height))
+        .collect();
+    let (mut pages, mut page) = (Vec::new(), Vec::<LessonRow>::new());
+    for group in paragraphs.chunk_by(|before, next| next.is_joined || before.keep_with_next) {
         let mut rows = Vec::new();
-        for (place, paragraph) in group.iter().enumerate() {
-            rows.extend((place > 0 && !paragraph.is_joined).then(Row::default));
-            rows.extend(rows_of(paragraph, room));
+        for (index, paragraph) in group.iter().enumerate() {
+            rows.extend((index > 0 && !paragraph.is_joined).then(LessonRow::default));
+            rows.extend(paragraph_rows(paragraph, available_width));
         }
-        let needs = page.len() + 1 + rows.len();
-        // What no page holds whole begins here, if there is room for a good part of it.
-        let begins_here = needs <= height || rows.len() > height && page.len() * 3 < height;
+        let needed = page.len() + 1 + rows.len();
+        // A group taller than a page starts here if most of this page is still free.
+        let begins_here = needed <= height || rows.len() > height && page.len() * 3 < height;
         if !page.is_empty() && begins_here {
-            page.push(Row::default());
+            page.push(LessonRow::default());
         } else if !page.is_empty() {
             pages.push(std::mem::take(&mut page));
         }
@@ -71,108 +74,121 @@ pub(in crate::dashboard) fn pages(
     pages
 }
 
-/// Prose that no page holds whole, in parts that end with a sentence.
-fn split(paragraph: &Paragraph, room: usize, height: usize) -> Vec<Paragraph> {
-    let fits = |one: &Paragraph| rows_of(one, room).len() <= height;
-    let ([piece], false) = (&paragraph.text.0[..], fits(paragraph)) else {
+/// Splits a paragraph that is taller than a page.
+fn split_at_sentences(
+    paragraph: &Paragraph,
+    available_width: usize,
+    height: usize,
+) -> Vec<Paragraph> {
+    let fits = |candidate: &Paragraph| paragraph_rows(candidate, available_width).len() <= height;
+    let ([span], false) = (&paragraph.text.0[..], fits(paragraph)) else {
         return vec![paragraph.clone()];
     };
-    let with = |text: String| Paragraph { text: Text::new(piece.role, text), ..paragraph.clone() };
+    let with_text =
+        |text: String| Paragraph { text: Text::new(span.role, text), ..paragraph.clone() };
     let mut parts: Vec<Paragraph> = Vec::new();
-    for sentence in sentences(&piece.text) {
-        let longer = parts.last().map(|last| with(format!("{} {sentence}", last.text.letters())));
+    for sentence in sentences(&span.text) {
+        let longer =
+            parts.last().map(|last| with_text(format!("{} {sentence}", last.text.letters())));
         let longer = longer.filter(fits);
         parts.pop_if(|_| longer.is_some());
-        parts.push(longer.unwrap_or_else(|| with(sentence.to_owned())));
+        parts.push(longer.unwrap_or_else(|| with_text(sentence.to_owned())));
     }
     parts
 }
 
-fn rows_of(paragraph: &Paragraph, room: usize) -> Vec<Row> {
+fn paragraph_rows(paragraph: &Paragraph, available_width: usize) -> Vec<LessonRow> {
     let indent = width(&paragraph.lead.letters());
     let margin = if paragraph.is_code { 0 } else { usize::from(MARGIN) };
-    let text = if paragraph.is_code { paragraph.text.clone() } else { with_code(&paragraph.text) };
-    let parts = wrap(&text, room.saturating_sub(indent + margin)).into_iter();
-    let row = |(place, part): (usize, Text)| {
+    let text = if paragraph.is_code {
+        paragraph.text.clone()
+    } else {
+        highlight_inline_code(&paragraph.text)
+    };
+    let parts = wrap(&text, available_width.saturating_sub(indent + margin)).into_iter();
+    let row = |(index, part): (usize, Text)| {
         let lead =
-            if place == 0 { paragraph.lead.clone() } else { Text::plain(" ".repeat(indent)) };
+            if index == 0 { paragraph.lead.clone() } else { Text::plain(" ".repeat(indent)) };
         let text = Text([lead.0, part.0].concat());
-        Row { text, continues: place > 0, is_chosen: paragraph.is_chosen }
+        LessonRow { text, continues: index > 0, is_chosen: paragraph.is_chosen }
     };
     parts.enumerate().map(row).collect()
 }
 
-/// Prose with what stands between backticks set apart.
-fn with_code(text: &Text) -> Text {
+/// Highlights the text between backticks.
+fn highlight_inline_code(text: &Text) -> Text {
     let mut styled = Text::default();
-    for piece in &text.0 {
-        for (place, part) in piece.text.split('`').enumerate() {
-            styled = styled.and(if place % 2 == 1 { Role::Key } else { piece.role }, part);
+    for span in &text.0 {
+        for (index, part) in span.text.split('`').enumerate() {
+            styled = styled.and(if index % 2 == 1 { Role::Key } else { span.role }, part);
         }
     }
     styled
 }
 
-/// The part of an area in which text stands.
-fn column(area: Rect) -> Rect {
+/// The centred part of `area` used for text.
+fn text_column(area: Rect) -> Rect {
     let left = area.width.saturating_sub(TEXT_COLUMNS) / 2 + MARGIN.min(area.width);
     Rect { x: area.x + left, width: (area.width - left).min(TEXT_COLUMNS - MARGIN), ..area }
 }
 
-impl Brush<'_> {
-    /// Everything above the key bar, on the guided path.
-    pub(super) fn guided(&mut self, card: &LessonCard, area: Rect) {
-        if card.place == Place::Page {
-            return self.lesson_page(card, area);
+impl ScreenRenderer<'_> {
+    /// Draws everything above the key bar.
+    pub(super) fn draw_guided_path(&mut self, card: &LessonCard, area: Rect) {
+        if card.place == CardPlacement::Page {
+            return self.draw_lesson_page(card, area);
         }
         let [top, rest] = Layout::vertical([Constraint::Length(1), Constraint::Min(0)]).areas(area);
-        self.steps(card, column(top));
+        self.draw_step_indicator(card, text_column(top));
         if let Some(console) = &self.screen.console {
-            return self.with_console(console, rest);
+            return self.draw_body_with_console(console, rest);
         }
         let (rows, has_room) = card_rows(area.height + 1);
         let is_empty = card.rows.is_empty() || self.screen.overlay.is_some();
-        if card.place == Place::Nowhere || is_empty && !has_room {
-            return self.body(rest);
+        if card.place == CardPlacement::Nowhere || is_empty && !has_room {
+            return self.draw_body(rest);
         }
-        let [above, own] =
+        let [above, card_area] =
             Layout::vertical([Constraint::Min(0), Constraint::Length(rows)]).areas(rest);
-        // A cluster or an election gives up the timeline and the tabs, and so keeps its machines
-        // whole. Other pictures reach down to the tabs, and are laid out in the rows that remain.
+        // For a cluster or an election, cover the timeline and tabs so that the machines stay fully visible.
+        // Other diagrams extend down to the tabs and are laid out in the remaining rows.
         let mut pictures = self.screen.panels.iter().filter_map(|panel| panel.page.picture());
-        let covers =
-            !has_room && pictures.any(|it| matches!(it, Picture::Cluster(_) | Picture::Ballot(_)));
-        self.body(if covers { rest } else { above });
-        Clear.render(own, self.buffer);
-        self.buffer.set_style(own, self.theme.ground());
-        self.card(card, own);
+        let covers = !has_room
+            && pictures.any(|picture| matches!(picture, Picture::Cluster(_) | Picture::Ballot(_)));
+        self.draw_body(if covers { rest } else { above });
+        Clear.render(card_area, self.buffer);
+        self.buffer.set_style(card_area, self.theme.ground());
+        self.draw_lesson_card(card, card_area);
         if covers {
-            self.notice(own);
+            self.draw_notice(card_area);
         }
     }
 
-    fn lesson_page(&mut self, card: &LessonCard, area: Rect) {
-        let one = Constraint::Length(1);
-        let [title, steps, rest] = Layout::vertical([one, one, Constraint::Min(0)]).areas(area);
-        let whole = Text::new(Role::Faint, format!("{}  ", card.chapter));
+    fn draw_lesson_page(&mut self, card: &LessonCard, area: Rect) {
+        let one_row = Constraint::Length(1);
+        let [title, steps, rest] =
+            Layout::vertical([one_row, one_row, Constraint::Min(0)]).areas(area);
+        let chapter = Text::new(Role::Faint, format!("{}  ", card.chapter));
         let fits =
-            width(&card.chapter) + width(&card.title) + 2 <= usize::from(column(title).width);
-        let lead = if fits { whole } else { Text::default() };
-        self.text(column(title), &lead.and(Role::Title, card.title.as_str()));
-        self.steps(card, column(steps));
-        self.card(card, rest);
-        if let Some(over) = &self.screen.overlay {
-            self.over(over, area);
+            width(&card.chapter) + width(&card.title) + 2 <= usize::from(text_column(title).width);
+        let lead = if fits { chapter } else { Text::default() };
+        self.draw_text(text_column(title), &lead.and(Role::Title, card.title.as_str()));
+        self.draw_step_indicator(card, text_column(steps));
+        self.draw_lesson_card(card, rest);
+        if let Some(overlay) = &self.screen.overlay {
+            self.draw_overlay(overlay, area);
         }
-        self.notice(area);
+        self.draw_notice(area);
     }
 
     /// The step indicator. Brackets mark the current part, so that it shows without colours.
-    fn steps(&mut self, card: &LessonCard, area: Rect) {
-        let line = |is_whole: bool| {
+    fn draw_step_indicator(&mut self, card: &LessonCard, area: Rect) {
+        let line = |show_all: bool| {
             let mut text = Text::default();
-            for (name, is_here) in card.parts.iter().filter(|(_, is_here)| is_whole || *is_here) {
-                text = match is_here {
+            for (name, is_current) in
+                card.parts.iter().filter(|(_, is_current)| show_all || *is_current)
+            {
+                text = match is_current {
                     true => text.and(Role::Key, format!("[{name}] ")),
                     false => text.and(Role::Faint, format!("{name} ")),
                 };
@@ -180,27 +196,30 @@ impl Brush<'_> {
             text.and(Role::Faint, format!(" {}", card.count))
         };
         let fits = width(&line(true).letters()) <= usize::from(area.width);
-        self.text(area, &line(fits));
+        self.draw_text(area, &line(fits));
     }
 
-    /// A rule with the heading and the page, and the rows below it.
-    fn card(&mut self, card: &LessonCard, area: Rect) {
+    /// Draws a rule with the heading and page number, followed by the text.
+    fn draw_lesson_card(&mut self, card: &LessonCard, area: Rect) {
         let [head, rest] =
             Layout::vertical([Constraint::Length(1), Constraint::Min(0)]).areas(area);
-        let room = usize::from(head.width);
-        let mut rule = Line::default();
-        let left = usize::from(column(head).x - head.x);
+        let available_width = usize::from(head.width);
+        let mut rule = StyledLine::default();
+        let left = usize::from(text_column(head).x - head.x);
         if !card.heading.0.is_empty() {
-            rule.put(Role::Faint, format!("{} ", "─".repeat(left.saturating_sub(1))));
-            rule.text(&card.heading);
-            rule.put(Role::Faint, " ");
+            rule.push(Role::Faint, format!("{} ", "─".repeat(left.saturating_sub(1))));
+            rule.push_text(&card.heading);
+            rule.push(Role::Faint, " ");
         }
         let page = if card.page.is_empty() { String::new() } else { format!(" {} ─", card.page) };
-        rule.put(Role::Faint, "─".repeat(room.saturating_sub(rule.width() + width(&page))));
-        rule.put(Role::Faint, page);
-        self.line(head, &rule, None);
-        for (row, area) in card.rows.iter().zip(column(rest).rows()) {
-            self.line(area, &Line::of(&row.text), None);
+        rule.push(
+            Role::Faint,
+            "─".repeat(available_width.saturating_sub(rule.width() + width(&page))),
+        );
+        rule.push(Role::Faint, page);
+        self.draw_line(head, &rule, None);
+        for (row, area) in card.rows.iter().zip(text_column(rest).rows()) {
+            self.draw_line(area, &StyledLine::from_text(&row.text), None);
             if row.is_chosen {
                 let area = Rect { width: area.width.saturating_sub(MARGIN), ..area };
                 self.buffer.set_style(area, Modifier::REVERSED);

@@ -1,47 +1,52 @@
-//! Estimates how much of a task fits on the screen, for the keys that turn its pages.
+//! Estimates how much of a task fits on the screen, for PageUp and PageDown.
 
-use crate::dashboard::page_model::{Page, Tier};
+use crate::dashboard::page_model::{Page, SizeTier};
 use crate::dashboard::screen_model::tier;
-use crate::dashboard::selectable_lines::Stop;
+use crate::dashboard::selectable_lines::LineSelection;
 
-use super::page_to_lines::{Room, lines};
-use super::styled_line::Line;
+use super::page_to_lines::{LayoutOptions, layout_page};
+use super::styled_line::StyledLine;
 
 /// The rows that the headline, the timeline and the bars take at most.
 const FRAME_ROWS: u16 = 9;
 
-/// The lines of a page, and how many are surely seen at once.
-fn laid_out(page: &Page, size: (u16, u16)) -> (Vec<Line>, usize) {
+/// Returns a page's lines and a lower bound on how many are visible at once.
+fn estimate_layout(page: &Page, size: (u16, u16)) -> (Vec<StyledLine>, usize) {
     let tier = tier(size);
-    let columns = if tier < Tier::Wide { size.0 } else { size.0 / 3 };
-    let room =
-        Room { width: usize::from(columns.saturating_sub(1)), tier, boxed: false, ascii: false };
-    (lines(page, room), usize::from(size.1.saturating_sub(FRAME_ROWS)))
+    let columns = if tier < SizeTier::Wide { size.0 } else { size.0 / 3 };
+    let layout = LayoutOptions {
+        width: usize::from(columns.saturating_sub(1)),
+        tier,
+        boxed: false,
+        ascii: false,
+    };
+    (layout_page(page, layout), usize::from(size.1.saturating_sub(FRAME_ROWS)))
 }
 
-/// Whether a part of the page may be out of sight.
+/// Whether the page may be taller than the screen.
 pub(in crate::dashboard) fn overflows(page: &Page, size: (u16, u16)) -> bool {
-    let (all, rows) = laid_out(page, size);
-    all.len() > rows
+    let (content, rows) = estimate_layout(page, size);
+    content.len() > rows
 }
 
-/// The stop that lies most of a screen below or above another one.
-pub(in crate::dashboard) fn turned(
+/// Returns the selectable line about two thirds of a screen below or above `from`.
+pub(in crate::dashboard) fn selection_after_paging(
     page: &Page,
     size: (u16, u16),
-    from: &Stop,
+    from: &LineSelection,
     is_down: bool,
-) -> Option<Stop> {
-    let (all, rows) = laid_out(page, size);
-    let (here, by) = (all.iter().position(|line| line.holds(from))?, (rows * 2 / 3).max(1));
-    let stops = crate::dashboard::selectable_lines::stops(page);
-    let row = |stop: &Stop| all.iter().position(|line| line.holds(stop));
+) -> Option<LineSelection> {
+    let (content, rows) = estimate_layout(page, size);
+    let (current, distance) =
+        (content.iter().position(|line| line.contains(from))?, (rows * 2 / 3).max(1));
+    let stops = crate::dashboard::selectable_lines::selectable_lines(page);
+    let row = |stop: &LineSelection| content.iter().position(|line| line.contains(stop));
     if is_down {
-        stops.iter().find(|stop| row(stop) >= Some(here + by)).or(stops.last()).cloned()
+        stops.iter().find(|stop| row(stop) >= Some(current + distance)).or(stops.last()).cloned()
     } else {
         stops
             .iter()
-            .rfind(|stop| row(stop).is_some_and(|row| row + by <= here))
+            .rfind(|stop| row(stop).is_some_and(|row| row + distance <= current))
             .or(stops.first())
             .cloned()
     }

@@ -3,151 +3,147 @@
 use unicode_width::UnicodeWidthStr as _;
 
 use crate::dashboard::page_model::{Role, Text};
-use crate::dashboard::selectable_lines::Stop;
+use crate::dashboard::selectable_lines::LineSelection;
 
-/// A piece of a line.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(super) struct Bit {
+pub(super) struct StyledSpan {
     pub(super) text: String,
     pub(super) role: Role,
-    /// What it stands for, where only a part of the line does.
-    pub(super) stop: Option<Stop>,
+    /// The selection target of this span alone.
+    pub(super) stop: Option<LineSelection>,
 }
 
-/// A line of a page.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub(super) struct Line {
-    pub(super) bits: Vec<Bit>,
-    /// What the whole line stands for.
-    pub(super) stop: Option<Stop>,
-    /// It is the head of the table below it.
-    pub(super) head: bool,
-    /// It is text to read: standing on it marks its edge only.
-    pub(super) read: bool,
-    /// The number of its block.
+pub(super) struct StyledLine {
+    pub(super) spans: Vec<StyledSpan>,
+    /// The selection target of the whole line.
+    pub(super) stop: Option<LineSelection>,
+    /// Whether this is a table header.
+    pub(super) is_header: bool,
+    /// Selected prose is highlighted only in the margin.
+    pub(super) is_prose: bool,
+    /// The index of the line's block.
     pub(super) block: usize,
 }
 
-/// How wide a text is on a screen.
+/// The display width in terminal columns.
 pub(super) fn width(text: &str) -> usize {
     text.width()
 }
 
-impl Line {
-    pub(super) fn of(text: &Text) -> Line {
-        let mut line = Line::default();
-        line.text(text);
+impl StyledLine {
+    pub(super) fn from_text(text: &Text) -> StyledLine {
+        let mut line = StyledLine::default();
+        line.push_text(text);
         line
     }
 
-    pub(super) fn put(&mut self, role: Role, text: impl Into<String>) {
-        self.bits.push(Bit { text: text.into(), role, stop: None });
+    pub(super) fn push(&mut self, role: Role, text: impl Into<String>) {
+        self.spans.push(StyledSpan { text: text.into(), role, stop: None });
     }
 
-    pub(super) fn text(&mut self, text: &Text) {
-        for piece in &text.0 {
-            self.put(piece.role, piece.text.as_str());
+    pub(super) fn push_text(&mut self, text: &Text) {
+        for span in &text.0 {
+            self.push(span.role, span.text.as_str());
         }
     }
 
-    pub(super) fn with(mut self, stop: Option<Stop>) -> Line {
+    pub(super) fn with_selection(mut self, stop: Option<LineSelection>) -> StyledLine {
         self.stop = stop;
         self
     }
 
     pub(super) fn width(&self) -> usize {
-        self.bits.iter().map(|bit| width(&bit.text)).sum()
+        self.spans.iter().map(|span| width(&span.text)).sum()
     }
 
-    /// Blanks up to a column.
-    pub(super) fn pad(&mut self, column: usize) {
-        let here = self.width();
-        if here < column {
-            self.put(Role::Plain, " ".repeat(column - here));
+    pub(super) fn pad_to(&mut self, column: usize) {
+        let current = self.width();
+        if current < column {
+            self.push(Role::Plain, " ".repeat(column - current));
         }
     }
 
-    /// Whether it, or a piece of it, stands for this.
-    pub(super) fn holds(&self, stop: &Stop) -> bool {
+    /// Whether the line or one of its spans has this selection target.
+    pub(super) fn contains(&self, stop: &LineSelection) -> bool {
         self.stop.as_ref() == Some(stop)
-            || self.bits.iter().any(|bit| bit.stop.as_ref() == Some(stop))
+            || self.spans.iter().any(|span| span.stop.as_ref() == Some(stop))
     }
 }
 
-/// A text cut to a width, with an ellipsis where something is missing.
-pub(super) fn cut(text: &str, room: usize) -> String {
-    if width(text) <= room {
+/// Ends with an ellipsis if the text was shortened.
+pub(super) fn truncate(text: &str, max_width: usize) -> String {
+    if width(text) <= max_width {
         return text.to_owned();
     }
     let mut out = String::new();
-    for letter in text.chars() {
+    for ch in text.chars() {
         let mut next = out.clone();
-        next.push(letter);
-        if width(&next) + 1 > room {
+        next.push(ch);
+        if width(&next) + 1 > max_width {
             break;
         }
         out = next;
     }
-    if room > 0 {
+    if max_width > 0 {
         out.push('…');
     }
     out
 }
 
-/// A text with its roles, cut to a width.
-pub(super) fn cut_text(text: &Text, room: usize) -> Text {
+/// Truncates styled text, preserving its roles.
+pub(super) fn truncate_text(text: &Text, max_width: usize) -> Text {
     let mut out = Text::default();
-    let mut left = room;
-    for piece in &text.0 {
-        let piece_width = width(&piece.text);
+    let mut left = max_width;
+    for span in &text.0 {
+        let piece_width = width(&span.text);
         if piece_width <= left {
-            out = out.and(piece.role, piece.text.as_str());
+            out = out.and(span.role, span.text.as_str());
             left -= piece_width;
         } else {
-            return out.and(piece.role, cut(&piece.text, left));
+            return out.and(span.role, truncate(&span.text, left));
         }
     }
     out
 }
 
-/// The pieces of a text that fit a width; one that would keep only a few letters is left out.
-pub(super) fn without_stumps(text: &Text, room: usize) -> Text {
-    const LEAST: usize = 12;
-    let mut left = room;
-    let kept = text.0.iter().take_while(|piece| {
-        let is_worth = left >= width(&piece.text).min(LEAST);
-        left = left.saturating_sub(width(&piece.text));
-        is_worth
+/// Drops trailing spans that would show only a few characters.
+pub(super) fn drop_clipped_spans(text: &Text, max_width: usize) -> Text {
+    const MIN_VISIBLE_WIDTH: usize = 12;
+    let mut left = max_width;
+    let visible = text.0.iter().take_while(|span| {
+        let fits = left >= width(&span.text).min(MIN_VISIBLE_WIDTH);
+        left = left.saturating_sub(width(&span.text));
+        fits
     });
-    Text(kept.cloned().collect())
+    Text(visible.cloned().collect())
 }
 
-/// A text broken between words into lines of at most `room` columns; a word that is too long is
-/// broken, so nothing is lost.
-pub(super) fn wrap(text: &Text, room: usize) -> Vec<Text> {
-    let room = room.max(8);
+/// Word-wraps `text` to `max_width` columns. A word that is too long is split.
+pub(super) fn wrap(text: &Text, max_width: usize) -> Vec<Text> {
+    let max_width = max_width.max(8);
     let mut lines = vec![Text::default()];
     let mut used = 0;
     let mut gap = String::new();
-    for piece in &text.0 {
-        for (blank, word) in words(&piece.text) {
+    for span in &text.0 {
+        for (blank, word) in split_words(&span.text) {
             gap.push_str(blank);
-            let needs = width(&gap) + width(word);
-            // A sign does not stand alone above its word: the word is broken instead.
-            let is_sign = used == 1;
-            if used + needs > room && used > 0 && !word.is_empty() && !is_sign {
+            let needed = width(&gap) + width(word);
+            // Split the word rather than leave its icon alone on a line.
+            let is_icon = used == 1;
+            if used + needed > max_width && used > 0 && !word.is_empty() && !is_icon {
                 lines.push(Text::default());
                 used = 0;
                 gap.clear();
             }
-            for part in parts(word, if is_sign { room - 2 } else { room }) {
-                if used > 0 && used + width(&gap) + width(part) > room {
+            for part in break_word(word, if is_icon { max_width - 2 } else { max_width }) {
+                if used > 0 && used + width(&gap) + width(part) > max_width {
                     lines.push(Text::default());
                     used = 0;
                     gap.clear();
                 }
                 let line = lines.last_mut().expect("there is always a line");
-                *line = std::mem::take(line).and(piece.role, format!("{gap}{part}"));
+                *line = std::mem::take(line).and(span.role, format!("{gap}{part}"));
                 used += width(&gap) + width(part);
                 gap.clear();
             }
@@ -156,8 +152,8 @@ pub(super) fn wrap(text: &Text, room: usize) -> Vec<Text> {
     lines
 }
 
-/// Blanks and the word behind them.
-fn words(text: &str) -> Vec<(&str, &str)> {
+/// Returns each word with its leading spaces.
+fn split_words(text: &str) -> Vec<(&str, &str)> {
     let mut out = Vec::new();
     let mut rest = text;
     while !rest.is_empty() {
@@ -170,15 +166,15 @@ fn words(text: &str) -> Vec<(&str, &str)> {
     out
 }
 
-/// A word in parts that fit; a name is broken behind one of its own joints where it has one.
-fn parts(word: &str, room: usize) -> Vec<&str> {
+/// Splits a word into parts that fit, preferably after a separator such as `-`.
+fn break_word(word: &str, max_width: usize) -> Vec<&str> {
     let mut out = Vec::new();
     let mut rest = word;
-    while width(rest) > room {
+    while width(rest) > max_width {
         let mut end = 0;
-        for (place, letter) in rest.char_indices() {
-            let next = place + letter.len_utf8();
-            if width(&rest[..next]) > room {
+        for (offset, ch) in rest.char_indices() {
+            let next = offset + ch.len_utf8();
+            if width(&rest[..next]) > max_width {
                 break;
             }
             end = next;
@@ -186,8 +182,8 @@ fn parts(word: &str, room: usize) -> Vec<&str> {
         if end == 0 {
             break;
         }
-        let joint = rest[..end].rfind(['-', '/', '.', ':', ',']).map(|place| place + 1);
-        let end = joint.filter(|joint| joint * 2 > end).unwrap_or(end);
+        let separator = rest[..end].rfind(['-', '/', '.', ':', ',']).map(|offset| offset + 1);
+        let end = separator.filter(|separator| separator * 2 > end).unwrap_or(end);
         out.push(&rest[..end]);
         rest = &rest[end..];
     }
@@ -203,35 +199,35 @@ mod tests {
     use proptest::prelude::*;
 
     #[test]
-    fn a_cut_text_says_that_something_is_missing() {
-        assert_eq!(cut("düğümler", 8), "düğümler");
-        assert_eq!(cut("düğümler", 5), "düğü…");
-        assert_eq!(cut("x", 0), "");
+    fn truncated_text_ends_with_an_ellipsis() {
+        assert_eq!(truncate("düğümler", 8), "düğümler");
+        assert_eq!(truncate("düğümler", 5), "düğü…");
+        assert_eq!(truncate("x", 0), "");
     }
 
     #[test]
-    fn a_name_is_broken_at_a_joint_and_keeps_its_sign() {
-        let broken = |text: &str, room| -> Vec<String> {
-            wrap(&Text::plain(text), room).iter().map(Text::letters).collect()
+    fn long_name_wraps_at_a_separator_and_stays_with_its_icon() {
+        let wrapped = |text: &str, max_width| -> Vec<String> {
+            wrap(&Text::plain(text), max_width).iter().map(Text::letters).collect()
         };
-        assert_eq!(broken("frontend-6fbd7cc8cd-tvsmm", 24), ["frontend-6fbd7cc8cd-", "tvsmm"]);
-        assert_eq!(broken("● frontend-6fbd7cc8cd-tvsmm", 26), ["● frontend-6fbd7cc8cd-", "tvsmm"]);
+        assert_eq!(wrapped("frontend-6fbd7cc8cd-tvsmm", 24), ["frontend-6fbd7cc8cd-", "tvsmm"]);
+        assert_eq!(wrapped("● frontend-6fbd7cc8cd-tvsmm", 26), ["● frontend-6fbd7cc8cd-", "tvsmm"]);
     }
 
     proptest! {
         #[test]
-        fn wrapping_loses_no_letter_and_keeps_the_width(
+        fn wrapping_preserves_text_and_respects_the_width(
             words in proptest::collection::vec("[a-zğüşıöç●]{1,30}", 0..20),
-            room in 8_usize..50,
+            max_width in 8_usize..50,
         ) {
             let text = Text::plain(words.join(" ")).and(Role::Bad, " son");
-            let lines = wrap(&text, room);
+            let lines = wrap(&text, max_width);
             for line in &lines {
-                prop_assert!(width(&line.letters()) <= room);
+                prop_assert!(width(&line.letters()) <= max_width);
             }
-            let all: String = lines.iter().map(Text::letters).collect();
+            let joined: String = lines.iter().map(Text::letters).collect();
             let plain = |text: &str| text.replace(' ', "");
-            prop_assert_eq!(plain(&all), plain(&text.letters()));
+            prop_assert_eq!(plain(&joined), plain(&text.letters()));
         }
     }
 }

@@ -1,43 +1,47 @@
-//! The timeline strip: one line of time with its marks, one line of names.
+//! The timeline strip: an axis with marks, and a line of labels.
 //!
-//! What lies beyond the furthest moment that was played has its sign, but not its name: that
-//! something is going to happen there is no secret, and a learner may steer to it; what it is would
-//! answer the question before a prediction was made. Bookmarks that wait for a condition have no
-//! place before it holds.
+//! A mark beyond the simulated part of the run has an icon but no label. The learner can navigate to it, but
+//! the label would reveal the answer to a prediction. Conditional bookmarks appear only once their condition
+//! is true.
 
 use crate::dashboard::page_model::Role;
-use crate::dashboard::screen_model::{Strip, StripMark};
+use crate::dashboard::screen_model::{TimelineMark, TimelineStrip};
 use crate::kernel::SimTime;
 use crate::lab::MarkKind;
 use crate::narration::number_format;
 use crate::texts::Lang;
 
-use super::styled_line::{Line, width};
+use super::styled_line::{StyledLine, width};
 
-/// The part of the first line that shows time: its first column and how many.
+/// The columns that the time axis occupies.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) struct Track {
+pub(super) struct AxisRange {
     pub(super) from: usize,
     pub(super) width: usize,
 }
 
-/// The two lines, and where time stands on the first.
-pub(super) fn lines(strip: &Strip, lang: Lang, ascii: bool, room: usize) -> ([Line; 2], Track) {
+/// Returns the axis line, the label line and the axis's column range.
+pub(super) fn timeline_lines(
+    strip: &TimelineStrip,
+    lang: Lang,
+    ascii: bool,
+    available_width: usize,
+) -> ([StyledLine; 2], AxisRange) {
     let end = number_format::short(lang, strip.end.since(SimTime::ZERO));
     let tail = format!(" {end}");
-    let width_of_track = room.saturating_sub(width(&tail) + 1).max(8);
-    let track = Track { from: 1, width: width_of_track };
-    ([time(strip, ascii, track, &tail), names(strip, track)], track)
+    let width_of_track = available_width.saturating_sub(width(&tail) + 1).max(8);
+    let track = AxisRange { from: 1, width: width_of_track };
+    ([axis_line(strip, ascii, track, &tail), label_line(strip, track)], track)
 }
 
-pub(super) fn place(at: SimTime, strip: &Strip, track: Track) -> usize {
+pub(super) fn column_at(at: SimTime, strip: &TimelineStrip, track: AxisRange) -> usize {
     let end = strip.end.as_nanos().max(1);
     let last = u128::try_from(track.width.saturating_sub(1)).unwrap_or(0);
-    let place = u128::from(at.as_nanos().min(end)) * last / u128::from(end);
-    usize::try_from(place).unwrap_or(0)
+    let column = u128::from(at.as_nanos().min(end)) * last / u128::from(end);
+    usize::try_from(column).unwrap_or(0)
 }
 
-fn role(kind: MarkKind) -> Role {
+fn mark_role(kind: MarkKind) -> Role {
     match kind {
         MarkKind::Step => Role::Warning,
         MarkKind::Bookmark | MarkKind::Own => Role::Mark,
@@ -45,125 +49,136 @@ fn role(kind: MarkKind) -> Role {
     }
 }
 
-fn time(strip: &Strip, ascii: bool, track: Track, tail: &str) -> Line {
+fn axis_line(strip: &TimelineStrip, ascii: bool, track: AxisRange, tail: &str) -> StyledLine {
     let (past, ahead, unknown, cursor) =
         if ascii { ("=", "-", ".", "O") } else { ("━", "─", "·", "◉") };
-    let now = place(strip.now, strip, track);
-    let known = place(strip.known, strip, track);
-    let mut line = Line::default();
-    line.put(Role::Plain, " ");
-    for spot in 0..track.width {
-        let mark = strip.marks.iter().rev().find(|mark| place(mark.at, strip, track) == spot);
+    let now = column_at(strip.now, strip, track);
+    let known = column_at(strip.known, strip, track);
+    let mut line = StyledLine::default();
+    line.push(Role::Plain, " ");
+    for column in 0..track.width {
+        let mark = strip.marks.iter().rev().find(|mark| column_at(mark.at, strip, track) == column);
         match mark {
-            _ if spot == now => line.put(Role::Strong, cursor),
+            _ if column == now => line.push(Role::Strong, cursor),
             Some(mark) => {
-                let role = role(mark.kind);
-                line.put(role, role.sign(ascii).unwrap_or("|"));
+                let role = mark_role(mark.kind);
+                line.push(role, role.sign(ascii).unwrap_or("|"));
             }
-            None if spot < now => line.put(Role::Key, past),
-            None if spot <= known => line.put(Role::Faint, ahead),
-            None => line.put(Role::Faint, unknown),
+            None if column < now => line.push(Role::Key, past),
+            None if column <= known => line.push(Role::Faint, ahead),
+            None => line.push(Role::Faint, unknown),
         }
     }
-    line.put(Role::Faint, tail);
+    line.push(Role::Faint, tail);
     line
 }
 
-/// A name below its mark.
 #[derive(Clone, Copy, Debug)]
-struct Label<'a> {
+struct MarkLabel<'a> {
     /// The column of the mark.
     column: usize,
-    /// The first column behind the mark before: a name below that one would seem to be its name.
-    floor: usize,
-    /// How long it is, where it has its room.
-    long: usize,
-    mark: &'a StripMark,
+    /// The column after the previous mark. A label that started earlier would seem to belong to that mark.
+    min_start: usize,
+    /// The width allocated to the label.
+    length: usize,
+    mark: &'a TimelineMark,
 }
 
 /// Columns between two names.
 const GAP: usize = 2;
-/// More of a long name is shown where no other name needs the room.
-const MOST: usize = 28;
+/// A longer label is extended only if no other label needs the space.
+const PREFERRED_LABEL_WIDTH: usize = 28;
 
-/// Names below their marks, whole, as many as find room: the nearest to the cursor first. A name that
-/// finds none is left out: a piece of it would say nothing.
-pub(super) fn names(strip: &Strip, track: Track) -> Line {
+/// Places as many labels as fit, starting nearest to the cursor. A label that does not fit is omitted.
+pub(super) fn label_line(strip: &TimelineStrip, track: AxisRange) -> StyledLine {
     let known = strip.marks.iter().filter(|mark| mark.at <= strip.known);
-    let mut order: Vec<&StripMark> = known.collect();
-    let far = |mark: &&StripMark| mark.at.as_nanos().abs_diff(strip.now.as_nanos());
-    // Of one moment, the bookmark says it in fewer words.
-    order.sort_by_key(|mark| (far(mark), mark.kind == MarkKind::Step));
-    // Where the reader stands, a whole sentence has its place; elsewhere it must not push out names.
+    let mut order: Vec<&TimelineMark> = known.collect();
+    let distance = |mark: &&TimelineMark| mark.at.as_nanos().abs_diff(strip.now.as_nanos());
+    // At equal times prefer the bookmark, whose name is shorter.
+    order.sort_by_key(|mark| (distance(mark), mark.kind == MarkKind::Step));
+    // Except at the cursor, long labels must not displace short ones.
     if let Some((_, others)) = order.split_first_mut() {
-        others.sort_by_key(|mark| width(&mark.name) > MOST);
+        others.sort_by_key(|mark| width(&mark.name) > PREFERRED_LABEL_WIDTH);
     }
-    let room = track.from + track.width;
-    let mut shown: Vec<Label<'_>> = Vec::new();
+    let available_width = track.from + track.width;
+    let mut labels: Vec<MarkLabel<'_>> = Vec::new();
     for mark in order {
-        let column = track.from + place(mark.at, strip, track);
-        let columns = strip.marks.iter().map(|other| track.from + place(other.at, strip, track));
-        let floor = columns.filter(|other| *other < column).max().map_or(0, |other| other + 1);
-        let label = Label { column, floor, long: width(&mark.name).min(MOST), mark };
-        // Two marks of one column are one sign: one name tells it.
-        if label.long == 0 || shown.iter().any(|other| other.column == column) {
+        let column = track.from + column_at(mark.at, strip, track);
+        let columns =
+            strip.marks.iter().map(|other| track.from + column_at(other.at, strip, track));
+        let min_start = columns.filter(|other| *other < column).max().map_or(0, |other| other + 1);
+        let label = MarkLabel {
+            column,
+            min_start,
+            length: width(&mark.name).min(PREFERRED_LABEL_WIDTH),
+            mark,
+        };
+        // Marks in the same column share one icon and one label.
+        if label.length == 0 || labels.iter().any(|other| other.column == column) {
             continue;
         }
-        let both = with(&shown, label);
-        if laid(&both, room).is_some() {
-            shown = both;
+        let candidate = with_label(&labels, label);
+        if position_labels(&candidate, available_width).is_some() {
+            labels = candidate;
         }
     }
-    for place in 0..shown.len() {
-        let whole = width(&shown[place].mark.name);
-        let mut longer = (shown[place].long + 1..=whole).rev().map(|long| {
-            let mut all = shown.clone();
-            all[place].long = long;
-            all
+    for index in 0..labels.len() {
+        let full_width = width(&labels[index].mark.name);
+        let mut longer = (labels[index].length + 1..=full_width).rev().map(|length| {
+            let mut candidate = labels.clone();
+            candidate[index].length = length;
+            candidate
         });
-        if let Some(all) = longer.find(|all| laid(all, room).is_some()) {
-            shown = all;
+        if let Some(candidate) =
+            longer.find(|candidate| position_labels(candidate, available_width).is_some())
+        {
+            labels = candidate;
         }
     }
-    let mut line = Line::default();
-    for (label, start) in shown.iter().zip(laid(&shown, room).unwrap_or_default()) {
-        line.pad(start);
-        line.put(role(label.mark.kind), super::styled_line::cut(&label.mark.name, label.long));
+    let mut line = StyledLine::default();
+    for (label, start) in
+        labels.iter().zip(position_labels(&labels, available_width).unwrap_or_default())
+    {
+        line.pad_to(start);
+        line.push(
+            mark_role(label.mark.kind),
+            super::styled_line::truncate(&label.mark.name, label.length),
+        );
     }
     line
 }
 
-/// One more name, in the order of time.
-fn with<'a>(shown: &[Label<'a>], label: Label<'a>) -> Vec<Label<'a>> {
-    let place = shown.partition_point(|other| other.column < label.column);
-    let mut all = shown.to_vec();
-    all.insert(place, label);
-    all
+/// Returns a copy with `label` inserted in time order.
+fn with_label<'a>(labels: &[MarkLabel<'a>], label: MarkLabel<'a>) -> Vec<MarkLabel<'a>> {
+    let index = labels.partition_point(|other| other.column < label.column);
+    let mut candidate = labels.to_vec();
+    candidate.insert(index, label);
+    candidate
 }
 
-/// Where the names begin: each at its mark, or as far to the left as the others need. None where they
-/// do not fit.
+/// Returns the start column of each label, shifted left from its mark as needed, or `None` if the labels
+/// don't fit.
 ///
-/// Invariant: a name always has a letter in the column of its mark.
-fn laid(labels: &[Label<'_>], room: usize) -> Option<Vec<usize>> {
-    // As far to the left as each may stand, from the first on.
-    let mut least = Vec::with_capacity(labels.len());
+/// Invariant: a label always covers the column of its mark.
+fn position_labels(labels: &[MarkLabel<'_>], available_width: usize) -> Option<Vec<usize>> {
+    // First pass: place each label as far left as possible.
+    let mut starts = Vec::with_capacity(labels.len());
     let mut free = 1;
     for label in labels {
-        let start = free.max(label.floor).max((label.column + 1).saturating_sub(label.long));
-        if start > label.column || start + label.long > room {
+        let start = free.max(label.min_start).max((label.column + 1).saturating_sub(label.length));
+        if start > label.column || start + label.length > available_width {
             return None;
         }
-        least.push(start);
-        free = start + label.long + GAP;
+        starts.push(start);
+        free = start + label.length + GAP;
     }
-    // From there back to their marks, from the last on.
-    let mut end = room;
-    for (label, start) in labels.iter().zip(&mut least).rev() {
-        *start = label.column.min(end.saturating_sub(label.long)).max(*start);
+    // Second pass, in reverse: move each label back toward its mark.
+    let mut end = available_width;
+    for (label, start) in labels.iter().zip(&mut starts).rev() {
+        *start = label.column.min(end.saturating_sub(label.length)).max(*start);
         end = start.saturating_sub(GAP);
     }
-    Some(least)
+    Some(starts)
 }
 
 #[cfg(test)]
@@ -171,54 +186,54 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_cursor_and_every_mark_stand_at_their_time() {
-        let mark = |secs, name: &str| StripMark {
+    fn cursor_and_marks_are_drawn_at_their_times() {
+        let mark = |secs, name: &str| TimelineMark {
             at: SimTime::from_secs(secs),
             kind: MarkKind::Bookmark,
             name: name.to_owned(),
         };
-        let strip = Strip {
+        let strip = TimelineStrip {
             now: SimTime::from_secs(50),
             known: SimTime::from_secs(75),
             end: SimTime::from_secs(100),
             marks: vec![mark(0, "baş"), mark(60, "orta"), mark(100, "son")],
         };
-        let ([time, names], track) = lines(&strip, Lang::Tr, true, 60);
-        let letters: String = time.bits.iter().map(|bit| bit.text.as_str()).collect();
+        let ([time, names], track) = timeline_lines(&strip, Lang::Tr, true, 60);
+        let text: String = time.spans.iter().map(|span| span.text.as_str()).collect();
         assert_eq!(
-            letters.chars().position(|sign| sign == 'O'),
+            text.chars().position(|sign| sign == 'O'),
             Some(track.from + track.width.saturating_sub(1) / 2)
         );
-        assert!(letters.trim_end().ends_with("100 s") && letters.contains('.'), "{letters}");
-        let names: String = names.bits.iter().map(|bit| bit.text.as_str()).collect();
+        assert!(text.trim_end().ends_with("100 s") && text.contains('.'), "{text}");
+        let names: String = names.spans.iter().map(|span| span.text.as_str()).collect();
         assert!(names.trim_start().starts_with("baş") && names.ends_with("orta"), "{names}");
         assert!(!names.contains("son"), "what was not played has no name yet: {names}");
     }
 
     #[test]
-    fn a_long_name_is_cut_only_where_another_needs_its_room() {
-        let long = "ihlal: n1, n2 ve n3 bir dakika içinde hazırdır";
-        let mark = |secs, name: &str| StripMark {
+    fn long_label_is_truncated_only_to_fit_another() {
+        let long_name = "ihlal: n1, n2 ve n3 bir dakika içinde hazırdır";
+        let mark = |secs, name: &str| TimelineMark {
             at: SimTime::from_secs(secs),
             kind: MarkKind::Own,
             name: name.to_owned(),
         };
-        let said = |marks: Vec<StripMark>| {
+        let render = |marks: Vec<TimelineMark>| {
             let at = SimTime::from_secs;
-            let strip = Strip { now: at(100), known: at(100), end: at(100), marks };
-            let line = names(&strip, Track { from: 1, width: 100 });
-            line.bits.iter().map(|bit| bit.text.as_str()).collect::<String>()
+            let strip = TimelineStrip { now: at(100), known: at(100), end: at(100), marks };
+            let line = label_line(&strip, AxisRange { from: 1, width: 100 });
+            line.spans.iter().map(|span| span.text.as_str()).collect::<String>()
         };
         for secs in [10, 90] {
-            assert!(said(vec![mark(secs, long)]).contains(long), "{secs}");
+            assert!(render(vec![mark(secs, long_name)]).contains(long_name), "{secs}");
         }
-        let both = said(vec![mark(10, long), mark(40, "sonra")]);
-        assert!(both.contains('…') && both.ends_with("sonra"), "{both}");
+        let text = render(vec![mark(10, long_name), mark(40, "sonra")]);
+        assert!(text.contains('…') && text.ends_with("sonra"), "{text}");
     }
 
     #[test]
-    fn names_move_aside_before_one_is_cut() {
-        let mark = |secs, name: &str| StripMark {
+    fn labels_shift_before_being_truncated() {
+        let mark = |secs, name: &str| TimelineMark {
             at: SimTime::from_secs(secs),
             kind: MarkKind::Bookmark,
             name: name.to_owned(),
@@ -230,15 +245,15 @@ mod tests {
                 vec![mark(10, "çökme"), mark(18, "fark edildi"), mark(68, "tahliye")],
                 vec![mark(60, "sürüm değişti"), mark(98, "geri alındı")],
             ] {
-                let whole = marks.clone();
-                let strip = Strip { now: at(100), known: at(100), end: at(100), marks };
-                let line = names(&strip, Track { from: 4, width });
-                let text: String = line.bits.iter().map(|bit| bit.text.as_str()).collect();
+                let expected = marks.clone();
+                let strip = TimelineStrip { now: at(100), known: at(100), end: at(100), marks };
+                let line = label_line(&strip, AxisRange { from: 4, width });
+                let text: String = line.spans.iter().map(|span| span.text.as_str()).collect();
                 assert!(!text.contains('…'), "{width}: {text}");
-                assert!(whole.iter().all(|mark| text.contains(&mark.name)), "{width}: {text}");
-                // Every name stands below its own mark.
-                for mark in &whole {
-                    let column = 4 + place(mark.at, &strip, Track { from: 4, width });
+                assert!(expected.iter().all(|mark| text.contains(&mark.name)), "{width}: {text}");
+                // Each label is below its own mark.
+                for mark in &expected {
+                    let column = 4 + column_at(mark.at, &strip, AxisRange { from: 4, width });
                     let before = &text[..text.find(&mark.name).unwrap_or(0)];
                     let start = before.chars().count();
                     let end = start + mark.name.chars().count();

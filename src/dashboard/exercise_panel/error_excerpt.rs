@@ -2,24 +2,24 @@
 
 use crate::dashboard::page_model::{Role, Text};
 
-/// The narrowest panel has room for so many letters in a line.
-const UNBROKEN: usize = 36;
+/// The line length that fits in the narrowest panel.
+const MAX_UNWRAPPED_CHARS: usize = 36;
 
-/// The lines of an error. Below a line that may be broken carets would point at nothing: there the place is
-/// coloured, and named.
-pub(super) fn lines(error: &str) -> Vec<Text> {
+/// Carets would be misaligned under a wrapped line, so for a long line the span is highlighted and quoted
+/// instead.
+pub(super) fn error_lines(error: &str) -> Vec<Text> {
     let mut out: Vec<Text> = Vec::new();
     let mut above: Vec<char> = Vec::new();
     for line in error.lines() {
-        let start = line.chars().take_while(|own| [' ', '|'].contains(own)).count();
-        let end = start + line.chars().skip(start).take_while(|own| *own == '^').count();
-        if start < end && end <= above.len() && above.len() > UNBROKEN {
-            let [before, place, behind] =
+        let start = line.chars().take_while(|ch| [' ', '|'].contains(ch)).count();
+        let end = start + line.chars().skip(start).take_while(|ch| *ch == '^').count();
+        if start < end && end <= above.len() && above.len() > MAX_UNWRAPPED_CHARS {
+            let [before, culprit, after] =
                 [&above[..start], &above[start..end], &above[end..]].map(String::from_iter);
             out.pop();
-            out.push(Text::plain(before).and(Role::Bad, place.as_str()).and(Role::Plain, behind));
+            out.push(Text::plain(before).and(Role::Bad, culprit.as_str()).and(Role::Plain, after));
             let label: String = line.chars().skip(end).collect();
-            out.push(Text::new(Role::Bad, format!("  ^ «{place}»")).and(Role::Plain, label));
+            out.push(Text::new(Role::Bad, format!("  ^ «{culprit}»")).and(Role::Plain, label));
         } else {
             out.push(Text::plain(line));
         }
@@ -33,12 +33,12 @@ mod tests {
     use super::*;
 
     #[test]
-    fn in_a_long_line_the_place_is_named() {
-        let told = |tail: &str| -> Vec<String> {
+    fn long_line_quotes_the_error_span_instead_of_carets() {
+        let render = |tail: &str| -> Vec<String> {
             let error = format!("7 | do: stop(1){tail}\n  |     ^^^^ unknown");
-            lines(&error).iter().map(Text::letters).collect()
+            error_lines(&error).iter().map(Text::letters).collect()
         };
-        assert_eq!(told("")[1], "  |     ^^^^ unknown");
-        assert_eq!(told(&", 1".repeat(9))[1], "  ^ «stop» unknown");
+        assert_eq!(render("")[1], "  |     ^^^^ unknown");
+        assert_eq!(render(&", 1".repeat(9))[1], "  ^ «stop» unknown");
     }
 }

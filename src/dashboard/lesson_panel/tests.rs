@@ -17,14 +17,18 @@ fn mark(secs: u64, name: &str) -> Mark {
     }
 }
 
-fn letters(page: &Page) -> String {
+fn page_text(page: &Page) -> String {
     let Some(Block::Passages(passages)) = page.blocks.first() else { panic!("passages") };
-    let lines = passages.iter().flat_map(|one| &one.lines);
+    let lines = passages.iter().flat_map(|passage| &passage.lines);
     lines.map(Text::letters).collect::<Vec<_>>().join("\n")
 }
 
-/// Checks the lesson of the node failure at a moment.
-fn check(now: u64, bets: &OrderedMap<String, Span>, wanted: impl Fn(Reading<'_>)) {
+/// Calls `verify` with the node failure lesson at `now` seconds.
+fn with_lesson_at(
+    now: u64,
+    predictions: &OrderedMap<String, Span>,
+    verify: impl Fn(LessonPanel<'_>),
+) {
     let lesson = chapter("14-ariza-gunu").and_then(|loaded| loaded.value).expect("the chapter");
     let plan = crate::scenario::load(
         &["scenarios/node-failure.ron"],
@@ -33,7 +37,7 @@ fn check(now: u64, bets: &OrderedMap<String, Span>, wanted: impl Fn(Reading<'_>)
     );
     let marks = [mark(60, "çökme"), mark(108, "fark edildi"), mark(408, "tahliye")];
     let now = SimTime::from_secs(now);
-    wanted(Reading {
+    verify(LessonPanel {
         lesson: &lesson,
         scenario: "node-failure",
         bookmarks: &plan.value.expect("a plan").bookmarks,
@@ -42,42 +46,42 @@ fn check(now: u64, bets: &OrderedMap<String, Span>, wanted: impl Fn(Reading<'_>)
         now,
         reached: now,
         secret: true,
-        bets,
-        words: Words { lang: Lang::Tr, keys: &Keymap::default() },
+        bets: predictions,
+        words: MessageFormatter { lang: Lang::Tr, keys: &Keymap::default() },
     });
 }
 
 #[test]
-fn what_was_not_seen_yet_is_asked_and_not_told() {
+fn future_passages_are_hidden_behind_a_prediction() {
     let none = OrderedMap::new();
-    check(50, &none, |reading| {
-        assert_eq!(reading.question(), None, "nothing has happened");
-        let text = letters(&reading.page());
+    with_lesson_at(50, &none, |panel| {
+        assert_eq!(panel.question(), None, "nothing has happened");
+        let text = page_text(&panel.page());
         assert!(text.contains("elektriği kesiliyor") && !text.contains("49 saniye"), "{text}");
         assert!(!text.contains("prova dashboard"), "it is open: {text}");
         assert!(text.contains("Bir sessizliğin hikâyesi"), "text follows this heading: {text}");
     });
-    check(61, &none, |reading| {
-        let asked = reading.question().expect("a question").text(Lang::Tr);
-        assert!(asked.contains("çökme") && asked.contains("fark edildi"), "{asked}");
-        let text = letters(&reading.page());
-        assert!(text.contains(&asked) && !text.contains("49 saniye"), "{text}");
+    with_lesson_at(61, &none, |panel| {
+        let question = panel.question().expect("a question").text(Lang::Tr);
+        assert!(question.contains("çökme") && question.contains("fark edildi"), "{question}");
+        let text = page_text(&panel.page());
+        assert!(text.contains(&question) && !text.contains("49 saniye"), "{text}");
     });
-    let bet = OrderedMap::from([("fark edildi".to_owned(), Span::secs(5))]);
-    check(62, &bet, |reading| assert_eq!(reading.question(), None));
-    check(109, &bet, |reading| {
-        let text = letters(&reading.page());
+    let prediction = OrderedMap::from([("fark edildi".to_owned(), Span::secs(5))]);
+    with_lesson_at(62, &prediction, |panel| assert_eq!(panel.question(), None));
+    with_lesson_at(109, &prediction, |panel| {
+        let text = page_text(&panel.page());
         assert!(text.contains("5 s") && text.contains("48,000 s"), "{text}");
         assert!(text.contains("49 saniye") && !text.contains("Lekeden 300"), "{text}");
     });
 }
 
 #[test]
-fn on_a_branch_the_times_are_its_own() {
-    check(140, &OrderedMap::new(), |reading| {
-        let here = [mark(60, "çökme"), mark(108, "fark edildi"), mark(138, "tahliye")];
-        let page = Reading { original: Some(reading.marks), marks: &here, ..reading }.page();
-        let text = letters(&page);
+fn branch_shows_its_times_beside_the_original_ones() {
+    with_lesson_at(140, &OrderedMap::new(), |panel| {
+        let current = [mark(60, "çökme"), mark(108, "fark edildi"), mark(138, "tahliye")];
+        let page = LessonPanel { original: Some(panel.marks), marks: &current, ..panel }.page();
+        let text = page_text(&page);
         assert!(text.contains("408,000 s") && text.contains("138,000 s"), "{text}");
         assert!(!text.contains("Lekeden 300 saniye"), "{text}");
         assert!(text.contains("30,000 s geçti; asıl koşuda 300,000 s"), "{text}");
@@ -86,24 +90,24 @@ fn on_a_branch_the_times_are_its_own() {
 }
 
 #[test]
-fn the_passage_of_the_moment_is_marked_and_leads_to_it() {
-    for (now, wanted) in [(0, None), (61, Some(60)), (200, Some(108))] {
-        check(now, &OrderedMap::new(), |reading| {
-            let page = reading.page();
+fn current_passage_is_highlighted_and_links_to_its_time() {
+    for (now, expected) in [(0, None), (61, Some(60)), (200, Some(108))] {
+        with_lesson_at(now, &OrderedMap::new(), |panel| {
+            let page = panel.page();
             let Some(Block::Passages(passages)) = page.blocks.first() else { panic!("none") };
-            let here: Vec<_> = passages.iter().filter(|passage| passage.now).collect();
-            let target = wanted.map(|secs| Target::Moment(SimTime::from_secs(secs)));
-            assert_eq!((here.len(), &here[0].target), (1, &target));
+            let current: Vec<_> = passages.iter().filter(|passage| passage.now).collect();
+            let target = expected.map(|secs| Target::Moment(SimTime::from_secs(secs)));
+            assert_eq!((current.len(), &current[0].target), (1, &target));
         });
     }
 }
 
 #[test]
-fn notes_are_paragraphs_again_and_keep_their_secret() {
-    let words = Words { lang: Lang::Tr, keys: &Keymap::default() };
+fn notes_are_reflowed_and_hidden_until_the_run_is_seen() {
+    let words = MessageFormatter { lang: Lang::Tr, keys: &Keymap::default() };
     let notes = "bir\n iki\n\n * üç\n * dört";
-    let lines = |seen: bool| -> Vec<String> {
-        let page = notes_page("x", notes, seen, words);
+    let lines = |show_all: bool| -> Vec<String> {
+        let page = notes_page("x", notes, show_all, words);
         let Some(Block::Prose(lines)) = page.blocks.first() else { panic!("prose") };
         lines.iter().map(Text::letters).collect()
     };

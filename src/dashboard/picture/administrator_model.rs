@@ -1,29 +1,29 @@
 //! The model of the administrator of machines without Kubernetes: activity and knowledge.
 
-/// The person, where there is no Kubernetes.
+/// The administrator in a scenario without Kubernetes.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Person {
-    /// Asleep: nobody looks.
+pub struct AdministratorView {
+    /// Whether the administrator is asleep and not checking the machines.
     pub sleeps: bool,
-    /// What the person does, in words.
+    /// A description of the current activity.
     pub does: String,
-    /// How many containers run, in words.
+    /// A summary of how many containers are running.
     pub sum: String,
-    /// What is known of each machine, in the order of the machines.
-    pub knows: Vec<Knows>,
+    /// The last known state of each machine, in machine order.
+    pub knows: Vec<MachineKnowledge>,
 }
 
-/// What the person knows of a machine.
+/// The administrator's last known state of a machine.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Knows {
-    /// What was seen there when somebody last looked: `4/4`.
+pub struct MachineKnowledge {
+    /// The state at the last check, such as `4/4`.
     pub saw: String,
-    /// It is no longer so.
+    /// Whether that state is out of date.
     pub is_wrong: bool,
-    /// How long ago that was, in words.
+    /// The formatted time since the last check.
     pub ago: String,
-    /// These two in fewer words, for a narrow machine.
+    /// Short forms of `saw` and `ago`, for a narrow layout.
     pub brief: [String; 2],
-    /// Lines of this machine's table of addresses that lead nowhere, in words; empty when all are right.
+    /// Describes the stale entries in the machine's address table. Empty if there are none.
     pub stale: String,
 }

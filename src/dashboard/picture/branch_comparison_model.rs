@@ -6,93 +6,93 @@ use crate::observe::Answers;
 
 use super::Headline;
 
-/// Two futures.
+/// The outcomes of two branches.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Futures {
-    /// What came out differently, and what makes them differ.
+pub struct BranchComparison {
+    /// Summarizes how and why the outcomes differ.
     pub head: Headline,
-    /// The older branch first.
-    pub sides: [Side; 2],
-    /// What one of them gained.
-    pub gain: Option<Gain>,
-    /// What differs between them at their beginnings, and why the losses are as they are.
+    /// Both branches, the older one first.
+    pub sides: [BranchOutcome; 2],
+    /// How much earlier or later the newer branch reached the same event.
+    pub gain: Option<TimeDifference>,
+    /// Explains the initial difference between the branches and the resulting losses.
     pub why: Vec<String>,
-    /// What happened in both at the same moment.
+    /// Events that happened at the same time in both branches.
     pub marks: Vec<(SimTime, String)>,
-    /// Where the reader stands.
+    /// The time of the cursor.
     pub now: SimTime,
-    /// The end of both.
+    /// The end time of both branches.
     pub end: SimTime,
-    /// Up to here both were played.
+    /// The time up to which both branches are simulated.
     pub known: SimTime,
 }
 
-/// One of them.
+/// The outcome of one branch.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Side {
-    /// Its name.
+pub struct BranchOutcome {
+    /// The name of the branch.
     pub name: String,
-    /// What it has otherwise than the other, in a word.
+    /// A short note on how it differs from the other branch.
     pub note: String,
-    /// Workloads that were short of pods in either of them, the same ones in the same order.
-    pub rows: Vec<Row>,
-    /// Answered and lost requests of every second.
+    /// The workloads that lacked pods in either branch, in the same order for both.
+    pub rows: Vec<WorkloadAvailability>,
+    /// Answered and lost requests per second.
     pub seconds: Vec<Answers>,
     /// Lost requests.
     pub lost: u64,
-    /// What happened in it alone, or at another moment than in the other.
+    /// Events that the other branch lacks or has at a different time.
     pub marks: Vec<(SimTime, String)>,
 }
 
-/// What became of one workload.
+/// The availability of one workload.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Row {
-    /// Its name.
+pub struct WorkloadAvailability {
+    /// The name of the workload.
     pub name: String,
-    /// When it had too few pods.
-    pub gaps: Vec<Gap>,
+    /// The periods with too few pods.
+    pub gaps: Vec<AvailabilityGap>,
 }
 
-/// A stretch in which fewer pods worked than were wanted.
+/// A period with fewer working pods than desired.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Gap {
-    /// Since when.
+pub struct AvailabilityGap {
+    /// The start time.
     pub from: SimTime,
-    /// Until when; none when it never ended.
+    /// The end time, or `None` if the workload never recovered.
     pub until: Option<SimTime>,
-    /// How many worked at the worst moment.
+    /// The lowest number of working pods.
     pub works: usize,
-    /// How many were wanted.
+    /// The desired number of pods.
     pub wanted: usize,
 }
 
-impl Gap {
-    /// How long it was, as far as was played.
+impl AvailabilityGap {
+    /// The duration, counted up to `end` if the gap is still open.
     #[must_use]
     pub fn long(&self, end: SimTime) -> Span {
         self.until.unwrap_or(end).since(self.from)
     }
 }
 
-impl Row {
-    /// How long it was short of pods.
+impl WorkloadAvailability {
+    /// The total time with too few pods.
     #[must_use]
     pub fn long(&self, end: SimTime) -> Span {
         self.gaps.iter().fold(Span::ZERO, |sum, gap| sum + gap.long(end))
     }
 
-    /// Whether it is whole at the end.
+    /// Whether the workload has all its pods at the end.
     #[must_use]
     pub fn is_whole(&self) -> bool {
         self.gaps.last().is_none_or(|gap| gap.until.is_some())
     }
 }
 
-/// What one of two futures gained: the same thing came earlier, or later.
+/// The difference in the time of the same event between two branches.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Gain {
-    /// When it came in the older branch, and in the newer one.
+pub struct TimeDifference {
+    /// The event's time in the older and the newer branch.
     pub moments: [SimTime; 2],
-    /// How much, in words.
+    /// The formatted difference.
     pub text: String,
 }

@@ -1,7 +1,6 @@
 //! The model of a chart: plots over a common time axis, and an autoscaler's formula.
 //!
-//! It knows no cells or colours, and nothing after the present moment. Values are in thousandths of
-//! their unit.
+//! The model has no cells, colours or data after the current time. Values are in thousandths of their unit.
 
 use crate::dashboard::page_model::Target;
 use crate::kernel::{SimTime, Span};
@@ -13,10 +12,10 @@ use super::Headline;
 
 /// Quantities over time.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Chart {
-    /// The sentences above it.
+pub struct MetricsChart {
+    /// The headline above the chart.
     pub head: Headline,
-    /// The present moment.
+    /// The time of the cursor.
     pub now: SimTime,
     /// The end of the time axis, which begins at zero.
     pub end: SimTime,
@@ -25,68 +24,60 @@ pub struct Chart {
     /// The latest calculation of the autoscaler that is shown.
     pub formula: Option<Formula>,
     /// The autoscalers that can be shown.
-    pub choices: Vec<Choice>,
-    /// The pod that the shown autoscaler added last, while no scale-down has followed, and its name.
+    pub choices: Vec<AutoscalerChoice>,
+    /// The target and name of the pod that the autoscaler added last, unless it has scaled down since.
     pub new_pod: Option<(Target, String)>,
 }
 
 /// An autoscaler that can be shown.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Choice {
-    /// The object.
+pub struct AutoscalerChoice {
+    /// The HorizontalPodAutoscaler object.
     pub target: Target,
-    /// Its name.
+    /// The name of the autoscaler.
     pub name: String,
-    /// The chart shows it.
+    /// Whether the chart currently shows this autoscaler.
     pub shown: bool,
 }
 
-/// What a plot shows.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Subject {
+pub enum PlotKind {
     /// Requests that are sent or answered.
     Requests,
-    /// Requests that are lost.
     Losses,
-    /// A metric; its rule is the target.
+    /// A metric, with a reference line at its target.
     Usage,
-    /// Ready pods; its rule is `maxReplicas`.
+    /// Ready pods, with a reference line at `maxReplicas`.
     Pods,
 }
 
-/// One quantity with a value axis of its own, which begins at zero.
+/// One quantity with its own value axis, starting at zero.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Plot {
-    /// What it shows.
-    pub subject: Subject,
-    /// Its name.
+    pub subject: PlotKind,
     pub title: String,
-    /// The unit of its values.
-    pub unit: Unit,
-    /// What is.
-    pub actual: Curve,
-    /// What is wanted.
-    pub wanted: Option<Curve>,
+    pub unit: ValueUnit,
+    pub actual: StepCurve,
+    pub desired: Option<StepCurve>,
     /// A horizontal line: its value and its label.
     pub rule: Option<(u64, String)>,
     /// When an autoscaler scaled, and by how many pods.
     pub scalings: Vec<(SimTime, i64)>,
-    /// Where there is no room for all plots, those with the highest rank are left out.
+    /// If not all plots fit, those with the highest rank are omitted.
     pub rank: usize,
 }
 
 /// A step function.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Curve {
-    /// The present value in words.
+pub struct StepCurve {
+    /// The formatted current value.
     pub label: String,
-    /// In the order of time; a value holds until the next point. None: not known.
+    /// In time order. Each value applies until the next point, and `None` means unknown.
     pub points: Vec<(SimTime, Option<u64>)>,
 }
 
-/// The unit of a value.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Unit {
+pub enum ValueUnit {
     /// Pods, or a custom metric.
     Count,
     /// Requests per second.
@@ -95,22 +86,20 @@ pub enum Unit {
     Percent,
     /// CPU cores.
     Cores,
-    /// Bytes.
     Bytes,
 }
 
-/// `ceil(replicas × usage / target) = result`, and what became of the result.
+/// `ceil(replicas × usage / target) = result`, and how the result was applied.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Formula {
     /// From left to right; empty where nothing could be computed.
-    pub terms: Vec<(Term, String)>,
-    /// The decision, with what limited it.
+    pub terms: Vec<(FormulaTerm, String)>,
+    /// The decision and any limit that applied.
     pub outcome: String,
 }
 
-/// What a part of a formula stands for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Term {
+pub enum FormulaTerm {
     /// An operator or a bracket.
     Sign,
     /// The current replicas.
@@ -119,52 +108,48 @@ pub enum Term {
     Usage,
     /// A measured value above the target.
     Excess,
-    /// The target.
     Target,
-    /// The result.
     Result,
 }
 
 impl Formula {
-    /// All of it on one line.
     #[must_use]
-    pub fn sentence(&self) -> String {
+    pub fn to_sentence(&self) -> String {
         let terms: String = self.terms.iter().map(|(_, text)| text.as_str()).collect();
         if terms.is_empty() { self.outcome.clone() } else { format!("{terms}. {}", self.outcome) }
     }
 }
 
-impl Unit {
-    /// A value with its unit: `%60`, `150m`, `256Mi`, `0,5`.
+impl ValueUnit {
+    /// Formats a value with its unit: `%60`, `150m`, `256Mi`, `0,5`.
     #[must_use]
-    pub fn words(self, lang: Lang, thousandths: u64) -> String {
+    pub fn format_value(self, lang: Lang, thousandths: u64) -> String {
         let number = |thousandths: u64| match thousandths {
             1..100 => number_format::cores(lang, i64::try_from(thousandths).unwrap_or(0)),
             ..100_000 => number_format::tenths(lang, (thousandths + 50) / 100),
             _ => number_format::count(lang, thousandths.saturating_add(500) / 1_000),
         };
         match self {
-            Unit::Rate if thousandths >= 10_000 => {
+            ValueUnit::Rate if thousandths >= 10_000 => {
                 number(thousandths.saturating_add(500) / 1_000 * 1_000)
             }
-            Unit::Count | Unit::Rate => number(thousandths),
-            Unit::Percent => W::Percent.fill(lang, &[("number", number(thousandths))]),
-            Unit::Cores => format!("{thousandths}m"),
-            Unit::Bytes => format!("{}Mi", number(thousandths >> 20)),
+            ValueUnit::Count | ValueUnit::Rate => number(thousandths),
+            ValueUnit::Percent => W::Percent.fill(lang, &[("number", number(thousandths))]),
+            ValueUnit::Cores => format!("{thousandths}m"),
+            ValueUnit::Bytes => format!("{}Mi", number(thousandths >> 20)),
         }
     }
 }
 
-impl Curve {
-    /// The value at a moment.
+impl StepCurve {
     #[must_use]
-    pub fn at(&self, at: SimTime) -> Option<u64> {
+    pub fn value_at(&self, at: SimTime) -> Option<u64> {
         let after = self.points.partition_point(|(from, _)| *from <= at);
         self.points.get(after.checked_sub(1)?)?.1
     }
 
-    /// The values that held between two moments.
-    pub fn during(&self, from: SimTime, to: SimTime) -> impl Iterator<Item = u64> {
+    /// The values in effect between `from` and `to`.
+    pub fn values_between(&self, from: SimTime, to: SimTime) -> impl Iterator<Item = u64> {
         let first = self.points.partition_point(|(at, _)| *at <= from).saturating_sub(1);
         let points = self.points.iter().skip(first).take_while(move |(at, _)| *at <= to);
         points.filter_map(|(_, value)| *value)
@@ -178,109 +163,112 @@ impl Curve {
 }
 
 impl Plot {
-    /// The highest value of its curves.
+    /// The maximum of the actual and desired curves.
     #[must_use]
     pub fn peak(&self) -> u64 {
-        self.actual.peak().max(self.wanted.as_ref().map_or(0, Curve::peak))
+        self.actual.peak().max(self.desired.as_ref().map_or(0, StepCurve::peak))
     }
 
-    /// The end of its value axis: a round number that holds the curves and the rule.
+    /// A round number that covers the curves and the reference line.
     #[must_use]
-    pub fn top(&self) -> u64 {
-        let most = self.peak().max(self.rule.as_ref().map_or(0, |(value, _)| *value)).max(1_000);
-        if self.subject == Subject::Pods {
-            // Without a bound, room for one more pod keeps the area from filling the plot.
-            return if self.rule.is_some() { most } else { most.saturating_add(1_000) };
+    pub fn axis_max(&self) -> u64 {
+        let max = self.peak().max(self.rule.as_ref().map_or(0, |(value, _)| *value)).max(1_000);
+        if self.subject == PlotKind::Pods {
+            // Without a limit, leave headroom of one pod so that the area does not fill the plot.
+            return if self.rule.is_some() { max } else { max.saturating_add(1_000) };
         }
-        let tenth = 10_u64.pow(most.ilog10()) / 10;
-        let round = [10, 15, 20, 25, 30, 40, 50, 60, 80, 100].map(|own| tenth.saturating_mul(own));
-        round.into_iter().find(|own| *own >= most).unwrap_or(most)
+        let tenth = 10_u64.pow(max.ilog10()) / 10;
+        let round =
+            [10, 15, 20, 25, 30, 40, 50, 60, 80, 100].map(|factor| tenth.saturating_mul(factor));
+        round.into_iter().find(|candidate| *candidate >= max).unwrap_or(max)
     }
 
-    /// Its values in a sentence.
-    fn spoken(&self, lang: Lang) -> String {
-        let wanted = self.wanted.iter().map(|curve| curve.label.as_str());
+    /// Summarizes the plot in one sentence.
+    fn describe(&self, lang: Lang) -> String {
+        let desired = self.desired.iter().map(|curve| curve.label.as_str());
         let rule = self.rule.iter().map(|(_, label)| label.as_str());
         let now: Vec<&str> =
-            [self.actual.label.as_str()].into_iter().chain(wanted).chain(rule).collect();
+            [self.actual.label.as_str()].into_iter().chain(desired).chain(rule).collect();
         let peak = self.actual.peak();
         let reached = self.actual.points.iter().find(|(_, value)| *value == Some(peak));
         let args = [
             ("title", self.title.clone()),
             ("now", now.join(", ")),
-            ("peak", self.unit.words(lang, peak)),
-            ("at", whole_seconds(reached.map_or(SimTime::ZERO, |(at, _)| *at))),
+            ("peak", self.unit.format_value(lang, peak)),
+            ("at", format_seconds(reached.map_or(SimTime::ZERO, |(at, _)| *at))),
         ];
         if peak == 0 { W::SpokenFlat } else { W::SpokenPlot }.fill(lang, &args)
     }
 }
 
-fn whole_seconds(at: SimTime) -> String {
+fn format_seconds(at: SimTime) -> String {
     format!("{} s", at.as_secs())
 }
 
 const HOUR: u64 = 3_600;
 
-impl Chart {
-    /// The end of a time axis: it grows in a few steps, so that the past fills most of it.
+impl MetricsChart {
+    /// The axis grows in coarse steps, so that the elapsed time fills most of it.
     #[must_use]
     pub fn axis_end(now: SimTime, until: SimTime) -> SimTime {
-        let least = now.as_secs() + now.as_secs() / 16 + 1;
+        let min = now.as_secs() + now.as_secs() / 16 + 1;
         let steps = [60, 120, 180, 300, 420, 600, 900, 1_200, 1_800, 2_700].into_iter();
         let mut steps = steps.chain((0..20).map(|doubled| HOUR << doubled));
-        let end = steps.find(|end| *end >= least).map_or(until, SimTime::from_secs);
+        let end = steps.find(|end| *end >= min).map_or(until, SimTime::from_secs);
         end.min(until).max(now).max(SimTime::from_secs(1))
     }
 
-    /// The labelled moments of the time axis, with at most `most` intervals between them.
+    /// The labelled ticks of the time axis, with at most `max` intervals.
     #[must_use]
-    pub fn ticks(&self, most: u64, lang: Lang) -> Vec<(SimTime, String)> {
+    pub fn ticks(&self, max: u64, lang: Lang) -> Vec<(SimTime, String)> {
         let end = self.end.as_secs();
         let steps = [1, 2, 5, 10, 30, 60, 120, 300, 600, 1_800].into_iter();
         let mut steps = steps.chain((0..20).map(|doubled| HOUR << doubled));
-        let step = steps.find(|step| end / step <= most).unwrap_or(end).max(1);
+        let step = steps.find(|step| end / step <= max).unwrap_or(end).max(1);
         let label = |at: SimTime| {
             let rough = || number_format::rough(lang, Span::secs(at.as_secs()));
-            (at, if end > HOUR { rough() } else { whole_seconds(at) })
+            (at, if end > HOUR { rough() } else { format_seconds(at) })
         };
-        (0..=end / step).map(|place| SimTime::from_secs(place * step)).map(label).collect()
+        (0..=end / step).map(|index| SimTime::from_secs(index * step)).map(label).collect()
     }
 
-    /// Everything that can be chosen, in the order of reading.
+    /// All selectable items in reading order.
     pub(super) fn targets(&self) -> Vec<&Target> {
-        let mut all = Vec::new();
+        let mut targets = Vec::new();
         for choice in &self.choices {
-            all.push(&choice.target);
-            all.extend(self.new_pod.iter().filter(|_| choice.shown).map(|(pod, _)| pod));
+            targets.push(&choice.target);
+            targets.extend(self.new_pod.iter().filter(|_| choice.shown).map(|(pod, _)| pod));
         }
-        all
+        targets
     }
 
-    /// What "why?" asks about before anything is chosen.
-    pub(super) fn focus(&self) -> Option<&Target> {
-        let shown = || self.choices.iter().find(|own| own.shown).map(|own| &own.target);
+    /// The item that "why?" explains when nothing is selected.
+    pub(super) fn default_target(&self) -> Option<&Target> {
+        let shown = || self.choices.iter().find(|choice| choice.shown).map(|choice| &choice.target);
         self.new_pod.as_ref().map(|(pod, _)| pod).or_else(shown)
     }
 
-    /// The chart in sentences, each with what it speaks of.
-    pub(super) fn spoken(&self, lang: Lang) -> Vec<(Option<&Target>, String)> {
-        const SCALINGS: usize = 6;
-        let mut said: Vec<_> = self.plots.iter().map(|plot| (None, plot.spoken(lang))).collect();
+    /// Describes the chart as sentences, each with its target.
+    pub(super) fn describe(&self, lang: Lang) -> Vec<(Option<&Target>, String)> {
+        const MAX_SCALINGS: usize = 6;
+        let mut sentences: Vec<_> =
+            self.plots.iter().map(|plot| (None, plot.describe(lang))).collect();
         for plot in self.plots.iter().filter(|plot| !plot.scalings.is_empty()) {
-            let latest = plot.scalings.iter().skip(plot.scalings.len().saturating_sub(SCALINGS));
+            let latest =
+                plot.scalings.iter().skip(plot.scalings.len().saturating_sub(MAX_SCALINGS));
             let latest: Vec<String> =
-                latest.map(|(at, pods)| format!("{}: {pods:+}", whole_seconds(*at))).collect();
-            said.push((None, W::SpokenScalings.fill(lang, &[("list", latest.join(", "))])));
+                latest.map(|(at, pods)| format!("{}: {pods:+}", format_seconds(*at))).collect();
+            sentences.push((None, W::SpokenScalings.fill(lang, &[("list", latest.join(", "))])));
         }
-        said.extend(self.formula.iter().map(|formula| (None, formula.sentence())));
+        sentences.extend(self.formula.iter().map(|formula| (None, formula.to_sentence())));
         for choice in &self.choices {
             let key = if choice.shown { W::SpokenShown } else { W::SpokenOther };
-            said.push((Some(&choice.target), key.fill(lang, &[("name", &choice.name)])));
+            sentences.push((Some(&choice.target), key.fill(lang, &[("name", &choice.name)])));
         }
         let new_pod = self.new_pod.iter();
-        said.extend(
+        sentences.extend(
             new_pod.map(|(pod, name)| (Some(pod), W::NewPod.fill(lang, &[("name", name)]))),
         );
-        said
+        sentences
     }
 }

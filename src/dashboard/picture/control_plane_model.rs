@@ -1,90 +1,90 @@
-//! The model of the control plane in the picture: etcd's members, and what impairs it.
+//! The picture's model of the control plane: etcd members, outages and degradations.
 
 use crate::api::Str;
 use crate::dashboard::page_model::Target;
 
-/// How a member of etcd stands.
+/// The state of an etcd member.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Standing {
-    /// It decides the order.
+pub enum EtcdMemberState {
+    /// The Raft leader.
     Leader,
-    /// It listens.
+    /// A Raft follower.
     Follower,
-    /// It gets the log, and has no vote.
+    /// A non-voting member that replicates the log.
     Learner,
-    /// The others have struck it from their list.
+    /// Removed from the cluster's membership.
     Removed,
-    /// It wants to lead.
+    /// Campaigning to become leader.
     Candidate,
-    /// It is dead.
+    /// The process is not running.
     Dead,
-    /// It is frozen.
+    /// The process is frozen.
     Frozen,
 }
 
-impl Standing {
-    /// It neither votes nor writes.
+impl EtcdMemberState {
+    /// Whether the member is dead, frozen or removed.
     #[must_use]
     pub const fn is_down(self) -> bool {
-        matches!(self, Standing::Dead | Standing::Frozen | Standing::Removed)
+        matches!(self, EtcdMemberState::Dead | EtcdMemberState::Frozen | EtcdMemberState::Removed)
     }
 }
 
 /// A member of etcd.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Member {
-    /// Its process.
+pub struct EtcdMemberView {
+    /// The member's process.
     pub target: Target,
-    /// Its name.
+    /// The name of the member.
     pub name: Str,
-    /// How it stands.
-    pub standing: Standing,
-    /// It runs, and reaches no majority.
+    /// The state of the member.
+    pub standing: EtcdMemberState,
+    /// Whether the member is running but cannot reach a quorum.
     pub is_cut: bool,
-    /// Its disk is slower than it was.
+    /// Whether the member's disk has been slowed down.
     pub is_slow: bool,
-    /// It counts for the majority: it is neither a learner nor removed.
+    /// Whether the member counts toward the quorum, unlike a learner or a removed member.
     pub votes: bool,
 }
 
-impl Member {
-    /// How many of those that count for the majority are up, and how many count.
+impl EtcdMemberView {
+    /// Returns the number of voting members that are up, and their total.
     #[must_use]
-    pub fn voters(all: &[Member]) -> (usize, usize) {
-        let voters = || all.iter().filter(|member| member.votes);
+    pub fn voters(members: &[EtcdMemberView]) -> (usize, usize) {
+        let voters = || members.iter().filter(|member| member.votes);
         (voters().filter(|member| !member.standing.is_down()).count(), voters().count())
     }
 }
 
-/// Why no write passes.
+/// The reason that all writes fail.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Shut {
-    /// A majority lives, and no leader is elected yet.
+pub enum WriteOutage {
+    /// A quorum is up, but no leader is elected yet.
     NoLeader,
-    /// A majority is dead.
+    /// etcd has lost its quorum.
     NoMajority,
-    /// No API server answers.
+    /// No API server is responding.
     NoApi,
     /// etcd has reached its quota.
     NoSpace,
 }
 
-/// Work that one process of several does.
+/// A component that uses leader election.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Office {
-    /// The scheduler's.
+pub enum ElectedComponent {
+    /// The scheduler.
     Scheduler,
-    /// The controller manager's.
+    /// The controller manager.
     Controllers,
 }
 
-/// Something that weakens the control plane, and does not stop it.
+/// A problem that degrades the control plane without stopping it.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Strain {
-    /// What tells more of it.
+pub struct Degradation {
+    /// The item to open for details.
     pub target: Target,
-    /// It in two or three words, for the band.
+    /// A short label for the status band.
     pub word: String,
-    /// It in a sentence, and what follows from it.
+    /// One sentence for the problem and one for its effect.
     pub said: (String, String),
 }

@@ -4,12 +4,11 @@ use crate::dashboard::page_model::Target;
 use crate::kernel::Span;
 use crate::texts::dashboard::views::map_layers::LayerLabel;
 
-/// What Kubernetes waits for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Timeout {
+pub enum TimeoutKind {
     /// Pods tolerate a `NoExecute` taint of their node.
     Toleration,
-    /// A deleted pod may still end by itself.
+    /// A deleted pod's termination grace period.
     GracePeriod,
     /// A crashed container waits for its restart.
     BackOff,
@@ -17,38 +16,35 @@ pub enum Timeout {
     Detach,
 }
 
-impl Timeout {
-    /// What happens at its end, in a word.
+impl TimeoutKind {
+    /// A short label for what happens on expiry.
     #[must_use]
     pub const fn label(self) -> LayerLabel {
         match self {
-            Timeout::Toleration => LayerLabel::Eviction,
-            Timeout::GracePeriod => LayerLabel::Kill,
-            Timeout::BackOff => LayerLabel::Restart,
-            Timeout::Detach => LayerLabel::Detach,
+            TimeoutKind::Toleration => LayerLabel::Eviction,
+            TimeoutKind::GracePeriod => LayerLabel::Kill,
+            TimeoutKind::BackOff => LayerLabel::Restart,
+            TimeoutKind::Detach => LayerLabel::Detach,
         }
     }
 }
 
-/// A wait whose end is known.
+/// A running timeout.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Countdown {
-    /// What is waited for.
-    pub timeout: Timeout,
-    /// The node or the pod that it is shown at.
-    pub at: Target,
+    pub timeout: TimeoutKind,
+    /// The node or pod that displays the countdown.
+    pub target: Target,
     /// The name of that node or pod.
     pub name: String,
-    /// The time that is left.
-    pub left: Span,
-    /// The whole wait.
-    pub whole: Span,
+    pub remaining: Span,
+    pub total: Span,
 }
 
 impl Countdown {
-    /// The seconds that are left, rounded up: zero means that the wait is over.
+    /// The remaining seconds, rounded up so that zero means expired.
     #[must_use]
     pub fn secs(&self) -> u64 {
-        self.left.as_nanos().div_ceil(1_000_000_000)
+        self.remaining.as_nanos().div_ceil(1_000_000_000)
     }
 }

@@ -8,122 +8,134 @@ use crate::texts::dashboard::views::cluster_picture::Label;
 use crate::texts::dashboard::views::map_layers::{LayerHeadline, LayerLabel as W};
 
 use super::{
-    Birth, Card, Chains, Cluster, Components, Countdown, Layer, Link, Route, State, Tile, Timeout,
-    Topic,
+    Card, Chains, ClientRoute, ClusterPicture, Components, Countdown, ElementState, Layer,
+    LayerKind, PodStartup, Tile, TimeoutKind, WireState,
 };
 
-type Said<'a> = (Option<&'a Target>, String);
+type LayerSentence<'a> = (Option<&'a Target>, String);
 
-pub(super) fn describe<'a>(cluster: &'a Cluster, lang: Lang, said: &mut Vec<Said<'a>>) {
-    said.extend(cluster.countdowns.iter().map(|own| (None, own.sentence(lang))));
+pub(super) fn describe<'a>(
+    cluster: &'a ClusterPicture,
+    lang: Lang,
+    sentences: &mut Vec<LayerSentence<'a>>,
+) {
+    sentences.extend(cluster.countdowns.iter().map(|countdown| (None, countdown.sentence(lang))));
     match &cluster.layer {
         Layer::Machines => {}
-        Layer::Components(own) => components(own, lang, said),
-        Layer::Chains(own) => chains(own, lang, said),
+        Layer::Components(components) => describe_components(components, lang, sentences),
+        Layer::Chains(chains) => describe_chains(chains, lang, sentences),
     }
-    said.extend(cluster.routes.iter().map(|own| (None, route(own, lang))));
+    sentences.extend(cluster.routes.iter().map(|route| (None, describe_route(route, lang))));
 }
 
 impl Countdown {
-    /// What happens when, in a sentence.
+    /// Describes what happens on expiry, and when.
     #[must_use]
     pub fn sentence(&self, lang: Lang) -> String {
         let key = match self.timeout {
-            Timeout::Toleration => LayerHeadline::EvictionIn,
-            Timeout::GracePeriod => LayerHeadline::KillIn,
-            Timeout::BackOff => LayerHeadline::RestartIn,
-            Timeout::Detach => LayerHeadline::DetachIn,
+            TimeoutKind::Toleration => LayerHeadline::EvictionIn,
+            TimeoutKind::GracePeriod => LayerHeadline::KillIn,
+            TimeoutKind::BackOff => LayerHeadline::RestartIn,
+            TimeoutKind::Detach => LayerHeadline::DetachIn,
         };
         key.fill(lang, &[("name", self.name.clone()), ("secs", self.secs().to_string())])
     }
 }
 
-impl Route {
-    /// What becomes of its requests, in a few words.
+impl ClientRoute {
+    /// A short label for the outcome of the route's requests.
     #[must_use]
     pub const fn outcome(&self) -> W {
         match (self.state, self.views_pages) {
-            (State::Idle, _) => W::Idle,
-            (State::Well | State::Starting, true) => W::PagesLoad,
-            (State::Well | State::Starting, false) => W::Served,
-            (State::Degraded, true) => W::MostPagesLoad,
-            (State::Degraded, false) => W::SomeFail,
-            (State::Broken | State::Lost, _) => W::AllFail,
+            (ElementState::Idle, _) => W::Idle,
+            (ElementState::Well | ElementState::Starting, true) => W::PagesLoad,
+            (ElementState::Well | ElementState::Starting, false) => W::Served,
+            (ElementState::Degraded, true) => W::MostPagesLoad,
+            (ElementState::Degraded, false) => W::SomeFail,
+            (ElementState::Broken | ElementState::Lost, _) => W::AllFail,
         }
     }
 }
 
 impl Chains {
-    /// What stands in place of the chains where there are none.
+    /// The text shown when there are no chains.
     #[must_use]
-    pub const fn nothing(&self) -> W {
+    pub const fn empty_label(&self) -> W {
         match self.subject {
-            Topic::Configuration => W::NoConfiguration,
-            Topic::Volumes => W::NoVolumes,
-            Topic::Services | Topic::Machines | Topic::Components => W::NoServices,
+            LayerKind::Configuration => W::NoConfiguration,
+            LayerKind::Volumes => W::NoVolumes,
+            LayerKind::Services | LayerKind::Machines | LayerKind::Components => W::NoServices,
         }
     }
 }
 
-fn joined<'t>(parts: impl IntoIterator<Item = &'t str>) -> String {
+fn join_parts<'t>(parts: impl IntoIterator<Item = &'t str>) -> String {
     let parts = parts.into_iter().map(|part| part.trim_start_matches(['■', '✔', '○', '✖', ' ']));
     parts.filter(|part| !part.is_empty()).collect::<Vec<_>>().join("; ")
 }
 
-fn card(own: &Card) -> Said<'_> {
-    let lines = own.lines.iter().chain([&own.footer]).map(String::as_str);
-    (own.target.as_ref(), format!("{}: {}", own.kind, joined(lines)))
+fn describe_card(card: &Card) -> LayerSentence<'_> {
+    let lines = card.lines.iter().chain([&card.footer]).map(String::as_str);
+    (card.target.as_ref(), format!("{}: {}", card.kind, join_parts(lines)))
 }
 
-fn tile<'a>(own: &Tile, way: &str, lang: Lang) -> Said<'a> {
-    let link = match own.link {
-        Link::Open => "",
-        Link::Closed => W::Closed.text(lang),
-        Link::Missing => W::Unlinked.text(lang),
+fn describe_tile<'a>(tile: &Tile, path: &str, lang: Lang) -> LayerSentence<'a> {
+    let link = match tile.link {
+        WireState::Open => "",
+        WireState::Closed => W::Closed.text(lang),
+        WireState::Missing => W::Unlinked.text(lang),
     };
     // A pod can be selected in the sentence about its machine.
-    (None, joined([way, &own.note, link]))
+    (None, join_parts([path, &tile.note, link]))
 }
 
-fn chains<'a>(own: &'a Chains, lang: Lang, said: &mut Vec<Said<'a>>) {
-    said.push((None, format!("{}:", own.subject.label().text(lang))));
-    if own.all.is_empty() {
-        said.push((None, own.nothing().text(lang).to_owned()));
+fn describe_chains<'a>(chains: &'a Chains, lang: Lang, sentences: &mut Vec<LayerSentence<'a>>) {
+    sentences.push((None, format!("{}:", chains.subject.label().text(lang))));
+    if chains.all.is_empty() {
+        sentences.push((None, chains.empty_label().text(lang).to_owned()));
     }
-    for chain in &own.all {
+    for chain in &chains.all {
         let name = chain.card.lines.first().unwrap_or(&chain.card.kind);
-        said.extend(chain.cards().map(card));
+        sentences.extend(chain.cards().map(describe_card));
         for source in &chain.sources {
-            said.push(tile(source, &format!("{} → {name}", source.name), lang));
+            sentences.push(describe_tile(source, &format!("{} → {name}", source.name), lang));
         }
         for sink in &chain.sinks {
             let arrow = format!("{name} → {}", sink.name);
-            said.push(tile(
+            sentences.push(describe_tile(
                 sink,
-                if sink.link == Link::Missing { &sink.name } else { &arrow },
+                if sink.link == WireState::Missing { &sink.name } else { &arrow },
                 lang,
             ));
         }
     }
-    if own.more > 0 {
-        said.push((None, Label::MorePods.fill(lang, &[("count", own.more.to_string())])));
+    if chains.hidden > 0 {
+        sentences.push((None, Label::MorePods.fill(lang, &[("count", chains.hidden.to_string())])));
     }
-    said.extend(own.nodes.iter().map(|node| tile(node, &node.name, lang)));
+    sentences.extend(chains.nodes.iter().map(|node| describe_tile(node, &node.name, lang)));
 }
 
-fn components<'a>(own: &'a Components, lang: Lang, said: &mut Vec<Said<'a>>) {
-    said.extend([card(&own.controllers), card(&own.scheduler)]);
-    for (node, runtime) in &own.runtimes {
-        said.push((
+fn describe_components<'a>(
+    components: &'a Components,
+    lang: Lang,
+    sentences: &mut Vec<LayerSentence<'a>>,
+) {
+    sentences
+        .extend([describe_card(&components.controllers), describe_card(&components.scheduler)]);
+    for (node, runtime) in &components.runtimes {
+        sentences.push((
             None,
             format!("{}: {node}: kubelet, {runtime}, kube-proxy", W::Components.text(lang)),
         ));
     }
-    if let Some(birth) = &own.birth {
-        said.extend([(None, birth.says.clone()), (None, steps(birth, lang))]);
-        for (node, score) in &birth.scores {
+    if let Some(startup) = &components.startup {
+        sentences.extend([
+            (None, startup.summary.clone()),
+            (None, describe_startup_steps(startup, lang)),
+        ]);
+        for (node, score) in &startup.scores {
             let score = score.map(|score| W::Score.fill(lang, &[("score", score.to_string())]));
-            said.push((
+            sentences.push((
                 None,
                 format!("{node}: {}", score.as_deref().unwrap_or(W::Filtered.text(lang))),
             ));
@@ -131,25 +143,25 @@ fn components<'a>(own: &'a Components, lang: Lang, said: &mut Vec<Said<'a>>) {
     }
 }
 
-fn steps(birth: &Birth, lang: Lang) -> String {
-    let now = if birth.is_stuck { W::Stuck } else { W::UnderWay };
+fn describe_startup_steps(startup: &PodStartup, lang: Lang) -> String {
+    let now = if startup.is_stuck { W::Stuck } else { W::UnderWay };
     let steps =
-        birth.steps.iter().enumerate().map(|(place, (_, name))| match place.cmp(&birth.done) {
+        startup.steps.iter().enumerate().map(|(index, (_, name))| match index.cmp(&startup.done) {
             std::cmp::Ordering::Less => format!("{name} ({})", W::Done.text(lang)),
             std::cmp::Ordering::Equal => format!("{name} ({})", now.text(lang)),
             std::cmp::Ordering::Greater => name.clone(),
         });
-    format!("{}: {}", birth.name, steps.collect::<Vec<_>>().join(" → "))
+    format!("{}: {}", startup.name, steps.collect::<Vec<_>>().join(" → "))
 }
 
-fn route(own: &Route, lang: Lang) -> String {
-    let hops: Vec<&str> = own.hops.iter().map(|(name, _)| name.as_str()).collect();
-    let way = format!("{} → {}", own.name, hops.join(" → "));
-    let rate = Label::Rate.fill(lang, &[("rate", number_format::rate(lang, own.rate))]);
-    let broken = own.breaks_at.and_then(|place| hops.get(place));
+fn describe_route(route: &ClientRoute, lang: Lang) -> String {
+    let hops: Vec<&str> = route.hops.iter().map(|(name, _)| name.as_str()).collect();
+    let path = format!("{} → {}", route.name, hops.join(" → "));
+    let rate = Label::Rate.fill(lang, &[("rate", number_format::rate(lang, route.rate))]);
+    let broken = route.breaks_at.and_then(|index| hops.get(index));
     let broken = broken.map(|name| W::BreaksAt.fill(lang, &[("name", name)])).unwrap_or_default();
-    let is_over = own.state < State::Degraded && own.lost > 0;
+    let is_over = route.state < ElementState::Degraded && route.lost > 0;
     let lost = if is_over { W::LostEarlier.pair() } else { Label::Lost.pair() };
-    let lost = lost.fill(lang, &[("count", number_format::count(lang, own.lost))]);
-    joined([way.as_str(), &rate, own.outcome().text(lang), &broken, &lost])
+    let lost = lost.fill(lang, &[("count", number_format::count(lang, route.lost))]);
+    join_parts([path.as_str(), &rate, route.outcome().text(lang), &broken, &lost])
 }

@@ -4,13 +4,12 @@ use crate::api::Str;
 use crate::dashboard::page_model::Target;
 use crate::texts::dashboard::views::map_layers::LayerLabel;
 
-/// What the map is about.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
-pub enum Topic {
+pub enum LayerKind {
     /// Machines and their pods.
     #[default]
     Machines,
-    /// The programs of Kubernetes, and the birth of a pod.
+    /// The Kubernetes components and a pod's startup.
     Components,
     /// Services and their endpoints.
     Services,
@@ -20,30 +19,34 @@ pub enum Topic {
     Volumes,
 }
 
-impl Topic {
-    /// All subjects, in the order in which the key cycles through them.
-    pub const ALL: [Topic; 5] =
-        [Topic::Machines, Topic::Components, Topic::Services, Topic::Configuration, Topic::Volumes];
+impl LayerKind {
+    /// In the order that the layer key cycles through them.
+    pub const ALL: [LayerKind; 5] = [
+        LayerKind::Machines,
+        LayerKind::Components,
+        LayerKind::Services,
+        LayerKind::Configuration,
+        LayerKind::Volumes,
+    ];
 
     /// The next one in the cycle.
     #[must_use]
-    pub fn next(self) -> Topic {
-        Topic::ALL.into_iter().find(|other| *other > self).unwrap_or_default()
+    pub fn next(self) -> LayerKind {
+        LayerKind::ALL.into_iter().find(|other| *other > self).unwrap_or_default()
     }
 
-    /// Its name on the screen.
     #[must_use]
     pub const fn label(self) -> LayerLabel {
         match self {
-            Topic::Machines => LayerLabel::Machines,
-            Topic::Components => LayerLabel::Components,
-            Topic::Services => LayerLabel::Services,
-            Topic::Configuration => LayerLabel::Configuration,
-            Topic::Volumes => LayerLabel::Volumes,
+            LayerKind::Machines => LayerLabel::Machines,
+            LayerKind::Components => LayerLabel::Components,
+            LayerKind::Services => LayerLabel::Services,
+            LayerKind::Configuration => LayerLabel::Configuration,
+            LayerKind::Volumes => LayerLabel::Volumes,
         }
     }
 
-    /// What is opened in the map to choose it by hand.
+    /// The target that the map opens to select this layer manually.
     #[must_use]
     pub fn target(self) -> Target {
         Target::Named(format!("layer/{self:?}"))
@@ -56,84 +59,81 @@ pub enum Layer {
     /// Machines and their pods, and nothing else.
     #[default]
     Machines,
-    /// The programs of Kubernetes around the machines.
+    /// The Kubernetes components around the machines.
     Components(Box<Components>),
-    /// Objects and what they connect, in place of the machines.
+    /// Objects and their connections, instead of the machines.
     Chains(Chains),
 }
 
 impl Layer {
-    /// What it is about.
     #[must_use]
-    pub const fn subject(&self) -> Topic {
+    pub const fn subject(&self) -> LayerKind {
         match self {
-            Layer::Machines => Topic::Machines,
-            Layer::Components(_) => Topic::Components,
-            Layer::Chains(own) => own.subject,
+            Layer::Machines => LayerKind::Machines,
+            Layer::Components(_) => LayerKind::Components,
+            Layer::Chains(chains) => chains.subject,
         }
     }
 }
 
-/// The state of a part of a layer, the worst last.
+/// The state of an element in a layer, ordered from best to worst.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
-pub enum State {
-    /// It works.
+pub enum ElementState {
+    /// Healthy.
     #[default]
     Well,
-    /// It ends, or does nothing now.
+    /// Terminating or inactive.
     Idle,
-    /// It is on its way.
+    /// Starting up.
     Starting,
-    /// It works, but not as it should.
+    /// Working with problems.
     Degraded,
-    /// It does not work, or does not exist.
+    /// Failing or missing.
     Broken,
-    /// It is lost for good.
+    /// Permanently lost.
     Lost,
 }
 
-/// The chains of one subject.
+/// The chains of one layer.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Chains {
-    /// What they are about.
-    pub subject: Topic,
-    /// The chains, by name.
+    pub subject: LayerKind,
+    /// Sorted by name.
     pub all: Vec<Chain>,
-    /// How many more there are.
-    pub more: usize,
-    /// What the layer says about each node, such as the state of its kube-proxy rules.
+    /// The number of chains omitted.
+    pub hidden: usize,
+    /// The layer's status for each node, such as the state of its kube-proxy rules.
     pub nodes: Vec<Tile>,
 }
 
-/// An object, with what leads to it and what it leads to.
+/// An object with its incoming and outgoing connections.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Chain {
     /// The clients of a Service, or the pods of a volume.
     pub sources: Vec<Tile>,
-    /// The object.
     pub card: Card,
     /// The endpoints of a Service, or the pods that use a configuration.
     pub sinks: Vec<Tile>,
     /// Where the data of a volume is stored.
     pub disk: Option<Card>,
-    /// What should be at the end and is not: endpoints, or data.
+    /// A placeholder for missing endpoints or data.
     pub absent: Option<Card>,
 }
 
 impl Chain {
-    /// The worst state in it.
+    /// The worst state of any element.
     #[must_use]
-    pub fn state(&self) -> State {
+    pub fn state(&self) -> ElementState {
         let tiles = self.sources.iter().chain(&self.sinks).map(|tile| tile.state);
         tiles.chain(self.cards().map(|card| card.state)).max().unwrap_or_default()
     }
 
-    /// Its cards, from left to right.
+    /// The chain's cards from left to right.
     pub fn cards(&self) -> impl Iterator<Item = &Card> {
         std::iter::once(&self.card).chain(&self.disk).chain(&self.absent)
     }
 
-    /// Everything in it that can be selected.
+    /// All selectable items in the chain.
     pub fn targets(&self) -> impl Iterator<Item = &Target> {
         let sources = self.sources.iter().map(|tile| &tile.target);
         let cards = self.cards().map(|card| &card.target);
@@ -141,106 +141,97 @@ impl Chain {
     }
 }
 
-/// An object or a place, as a box.
+/// An object or storage location, drawn as a box.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Card {
-    /// What it opens.
     pub target: Option<Target>,
-    /// What kind of thing it is.
     pub kind: String,
-    /// What it holds, the most important line first.
+    /// The most important line comes first.
     pub lines: Vec<String>,
-    /// Where or how it is.
+    /// A short location or status.
     pub footer: String,
-    /// Its state.
-    pub state: State,
+    pub state: ElementState,
 }
 
 /// A pod or a client, as one line.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Tile {
-    /// What it opens.
     pub target: Option<Target>,
-    /// Its name.
     pub name: String,
-    /// Where or how it is.
+    /// A short location or status.
     pub note: String,
-    /// Its state.
-    pub state: State,
-    /// How it is connected to the chain's object.
-    pub link: Link,
+    pub state: ElementState,
+    /// The connection to the chain's object.
+    pub link: WireState,
 }
 
 /// The connection between a tile and its card.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub enum Link {
-    /// Requests or values pass.
+pub enum WireState {
+    /// Requests or values flow.
     #[default]
     Open,
-    /// It exists, and nothing passes.
+    /// Connected, but nothing flows.
     Closed,
-    /// There is none.
+    /// Not connected.
     Missing,
 }
 
-/// The programs of Kubernetes.
+/// The Kubernetes components.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Components {
     /// The controller manager.
     pub controllers: Card,
-    /// The scheduler.
     pub scheduler: Card,
     /// The name of each node's container runtime.
     pub runtimes: Vec<(Str, String)>,
-    /// The pod that is followed.
-    pub birth: Option<Birth>,
+    /// The pod being tracked.
+    pub startup: Option<PodStartup>,
 }
 
-/// A pod on its way from a manifest to an endpoint.
+/// A pod's progress from manifest to endpoint.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Birth {
+pub struct PodStartup {
     /// The pod's name, or its workload's while there is no pod.
     pub name: String,
-    /// Its steps, in order, each with a short name.
-    pub steps: Vec<(BirthStep, String)>,
-    /// How many of them are done.
+    /// The steps in order, each with a short name.
+    pub steps: Vec<(StartupStep, String)>,
+    /// The number of completed steps.
     pub done: usize,
-    /// The next step cannot be taken.
+    /// Whether the next step is blocked.
     pub is_stuck: bool,
-    /// The node that was chosen for it.
+    /// The node that the scheduler selected.
     pub node: Option<Str>,
-    /// The scheduler's total score of each node, until the pod's image is there; none for a node
-    /// that was filtered out.
+    /// Each node's total scheduler score, kept until the image is pulled. `None` for a node that was filtered
+    /// out.
     pub scores: Vec<(Str, Option<i64>)>,
-    /// What happens now, in a sentence.
-    pub says: String,
+    /// Describes the current step.
+    pub summary: String,
 }
 
-impl Birth {
-    /// The step that is under way.
+impl PodStartup {
     #[must_use]
-    pub fn step(&self) -> Option<BirthStep> {
+    pub fn current_step(&self) -> Option<StartupStep> {
         self.steps.get(self.done).map(|(step, _)| *step)
     }
 }
 
-/// One step in the birth of a pod.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub enum BirthStep {
+pub enum StartupStep {
     /// A workload is created: a Deployment, its ReplicaSet, a Job.
     Owner,
     /// The Pod object is stored.
     Stored,
-    /// The scheduler binds it to a node.
+    /// The scheduler binds the pod to a node.
     Bound,
-    /// The kubelet sees it and prepares its sandbox.
+    /// The kubelet creates the pod's sandbox.
     Kubelet,
-    /// The runtime pulls its image.
+    /// The runtime pulls the image.
     Pulled,
-    /// The runtime starts its containers.
+    /// The runtime starts the containers.
     Started,
-    /// The kubelet reports that it is ready.
+    /// The kubelet reports the pod as ready.
     Ready,
-    /// It becomes an endpoint of its Service.
+    /// The pod becomes an endpoint of its Service.
     Endpoint,
 }

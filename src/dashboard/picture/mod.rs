@@ -1,8 +1,8 @@
 //! The model of the cluster picture: the reported state, the actual state, and the connections
 //! between them.
 //!
-//! Like every page it has meaning and no looks: [`cells`](super::cells) draws it at every size,
-//! [`text_description`] makes sentences of it. Every number in it was read from the run.
+//! Like any page it has content but no styling: [`cells`](super::cells) draws it at any size, and
+//! [`text_description`] describes it in sentences. All numbers come from the run.
 //!
 //! | file | what lives there |
 //! |---|---|
@@ -42,202 +42,214 @@ use crate::texts::dashboard::views::cluster_picture::Label;
 
 use super::page_model::Target;
 
-pub use administrator_model::{Knows, Person};
-pub use branch_comparison_model::{Futures, Gain, Gap, Row, Side};
+pub use administrator_model::{AdministratorView, MachineKnowledge};
+pub use branch_comparison_model::{
+    AvailabilityGap, BranchComparison, BranchOutcome, TimeDifference, WorkloadAvailability,
+};
 #[doc(hidden)]
-pub use chart_model::{Chart, Choice, Curve, Formula, Plot, Subject, Term, Unit};
-pub use control_plane_model::{Member, Office, Shut, Standing, Strain};
+pub use chart_model::{
+    AutoscalerChoice, Formula, FormulaTerm, MetricsChart, Plot, PlotKind, StepCurve, ValueUnit,
+};
+pub use control_plane_model::{
+    Degradation, ElectedComponent, EtcdMemberState, EtcdMemberView, WriteOutage,
+};
 #[doc(hidden)]
-pub use countdown_model::{Countdown, Timeout};
+pub use countdown_model::{Countdown, TimeoutKind};
 #[doc(hidden)]
 pub use layer_model::{
-    Birth, BirthStep, Card, Chain, Chains, Components, Layer, Link, State, Tile, Topic,
+    Card, Chain, Chains, Components, ElementState, Layer, LayerKind, PodStartup, StartupStep, Tile,
+    WireState,
 };
-pub use pod_model::{Ailing, Held, Lack, Pod, PodLook, Rollout, Scaler, Short, Waiting};
-pub use process_model::{Process, StoredKey};
-pub use raft_election_model::{Ballot, Seat, Ticket, Word};
-pub use route_model::Route;
-pub use zone_model::Zone;
+pub use pod_model::{
+    AutoscalerView, BlockedDrain, PendingPodView, PendingReason, PodDisplayState, PodView,
+    ReplicaShortage, RolloutView, UnhealthyPod,
+};
+pub use process_model::{ProcessView, StoredKey};
+pub use raft_election_model::{
+    ElectionMember, ElectionMessage, ElectionMessageKind, ElectionPicture,
+};
+pub use route_model::ClientRoute;
+pub use zone_model::ZoneView;
 
-/// A picture.
+/// A graphical view that fills a panel.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Picture {
-    /// The cluster.
-    Cluster(Box<Cluster>),
-    /// An election.
-    Ballot(Box<Ballot>),
-    /// Two futures.
-    Futures(Box<Futures>),
+    /// The cluster map.
+    Cluster(Box<ClusterPicture>),
+    /// A Raft election.
+    Ballot(Box<ElectionPicture>),
+    /// A comparison of two branches.
+    Futures(Box<BranchComparison>),
     /// Quantities over time.
-    Chart(Box<Chart>),
+    Chart(Box<MetricsChart>),
 }
 
-/// The one thing to know, and what follows from it.
+/// A summary of the current situation and its consequences.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Headline {
     /// The situation in a sentence.
     pub says: String,
-    /// More of it; a narrow screen leaves whole clauses out.
+    /// Further detail. A narrow screen drops whole clauses.
     pub more: String,
-    /// What the last step did.
+    /// The effect of the last step.
     pub step: String,
 }
 
-/// The cluster at a moment, in its layers from top to bottom.
+/// The state of the cluster at one time, as drawn from top to bottom.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Cluster {
-    /// The sentences above it.
+pub struct ClusterPicture {
+    /// The headline above the picture.
     pub head: Headline,
-    /// Who looks after the machines where there is no Kubernetes.
-    pub person: Option<Person>,
+    /// The administrator, in a scenario without Kubernetes.
+    pub person: Option<AdministratorView>,
     /// The members of etcd.
-    pub etcd: Vec<Member>,
-    /// Why nothing can be written, when nothing can.
-    pub shut: Option<Shut>,
-    /// Nobody does the scheduler's or the controllers' work.
-    pub idle: Vec<Office>,
-    /// What else is wrong with the control plane, the worst first.
-    pub strains: Vec<Strain>,
+    pub etcd: Vec<EtcdMemberView>,
+    /// The reason that writes fail, if they do.
+    pub shut: Option<WriteOutage>,
+    /// The components that have no active leader.
+    pub idle: Vec<ElectedComponent>,
+    /// Other control plane problems, worst first.
+    pub strains: Vec<Degradation>,
     /// The last request that was lost, while requests are being lost.
     pub loss: Option<Target>,
-    /// The machines by zone, in the order of their names; a node never moves.
-    pub zones: Vec<Zone>,
-    /// Pods without a node, those that were turned away and the oldest first; of very many only the first.
-    pub waiting: Vec<Waiting>,
+    /// The machines by zone, sorted by name. A node's position never changes.
+    pub zones: Vec<ZoneView>,
+    /// Unscheduled pods, unschedulable and oldest first. A long list is truncated.
+    pub waiting: Vec<PendingPodView>,
     /// How many pods have no node.
     pub queue: usize,
-    /// How many pods are wanted that do not exist.
+    /// The number of desired pods that don't exist.
     pub missing: usize,
-    /// A workload whose pods nobody may create.
-    pub short: Option<Short>,
-    /// A drain that a disruption budget holds.
-    pub held: Option<Held>,
-    /// A pod that does not work and is not drawn: of the system, or among very many machines.
-    pub ailing: Option<Ailing>,
-    /// A Deployment that changes its version.
-    pub rollout: Option<Rollout>,
-    /// The autoscaler that looks next.
-    pub scaler: Option<Scaler>,
-    /// Who calls the Services.
-    pub customers: Option<Customers>,
+    /// A workload whose pod creations are rejected.
+    pub short: Option<ReplicaShortage>,
+    /// A drain that is blocked by a disruption budget.
+    pub held: Option<BlockedDrain>,
+    /// An unhealthy pod that is not drawn, because it is a system pod or the cluster is large.
+    pub ailing: Option<UnhealthyPod>,
+    /// A Deployment with a rollout in progress.
+    pub rollout: Option<RolloutView>,
+    /// The autoscaler that syncs next.
+    pub scaler: Option<AutoscalerView>,
+    /// The totals for the clients of the Services.
+    pub customers: Option<ClientSummary>,
     /// The route of each client, where there are several or one passes several Services.
     #[doc(hidden)]
-    pub routes: Vec<Route>,
-    /// Waits whose end is known.
+    pub routes: Vec<ClientRoute>,
     #[doc(hidden)]
     pub countdowns: Vec<Countdown>,
     /// The layer that is shown.
     #[doc(hidden)]
     pub layer: Layer,
-    /// Answered and lost requests of every second so far.
+    /// Answered and lost requests for each second so far.
     pub seconds: Vec<Answers>,
-    /// The last things that happened, the newest last.
-    pub log: Vec<Entry>,
-    /// Those that are news, the newest first: each with what it happened to, if that is seen here.
+    /// Recent events, newest last.
+    pub log: Vec<RecentEvent>,
+    /// The latest notable events, newest first, each with the affected item if it is drawn.
     pub news: Vec<(Option<Target>, Target)>,
 }
 
-/// What Kubernetes believes of a node.
+/// The status that Kubernetes reports for a node.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Belief {
-    /// `Ready` holds.
+pub enum ReportedStatus {
+    /// The `Ready` condition is `True`.
     Ready,
-    /// `Ready` does not hold.
+    /// The `Ready` condition is `False`.
     NotReady,
-    /// Given up: nobody knows.
+    /// The `Ready` condition is `Unknown`.
     Unknown,
-    /// Nothing: the machine boots, and is no node yet.
+    /// The machine is booting and has not registered yet.
     Nothing,
-    /// Nothing any more: its Node was deleted, and the machine works on.
+    /// The Node was deleted, but the machine is still running.
     Deleted,
 }
 
-/// What is wrong with a machine in truth.
+/// An actual fault on a machine, regardless of its reported status.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub enum Fault {
-    /// No power.
+pub enum MachineFault {
+    /// The machine is powered off.
     Dead,
-    /// It stands still.
+    /// The machine is frozen.
     Frozen,
-    /// Nothing passes between it and the API servers.
+    /// The machine is partitioned from the API servers.
     Cut,
-    /// Its kubelet stands still; its pods do not.
+    /// The kubelet is frozen, but the pods keep running.
     KubeletFrozen,
-    /// Its kubelet is dead; its pods are not.
+    /// The kubelet is down, but the pods keep running.
     KubeletDead,
-    /// Its containerd is dead; its pods and its heartbeats are not.
+    /// containerd is down, but pods and heartbeats continue.
     RuntimeDead,
-    /// Its kube-proxy is dead or stands still; the rules that it wrote stay.
+    /// kube-proxy is down or frozen. Its existing rules remain.
     ProxyDead,
 }
 
-impl Fault {
-    /// It in a word.
+impl MachineFault {
+    /// A short label for the fault.
     #[must_use]
     pub const fn label(self) -> Label {
         match self {
-            Fault::Dead => Label::MachineOff,
-            Fault::Frozen => Label::Frozen,
-            Fault::Cut => Label::Cut,
-            Fault::KubeletFrozen => Label::KubeletFrozen,
-            Fault::KubeletDead => Label::KubeletDead,
-            Fault::RuntimeDead => Label::RuntimeDead,
-            Fault::ProxyDead => Label::ProxyDead,
+            MachineFault::Dead => Label::MachineOff,
+            MachineFault::Frozen => Label::Frozen,
+            MachineFault::Cut => Label::Cut,
+            MachineFault::KubeletFrozen => Label::KubeletFrozen,
+            MachineFault::KubeletDead => Label::KubeletDead,
+            MachineFault::RuntimeDead => Label::RuntimeDead,
+            MachineFault::ProxyDead => Label::ProxyDead,
         }
     }
 }
 
-/// A machine: what is believed, and what is true.
+/// A machine's reported and actual state.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Node {
+pub struct NodeView {
     /// The Node object.
     pub target: Target,
-    /// Its name.
+    /// The name of the node.
     pub name: Str,
-    /// Its place in its zone: it never has another.
+    /// The node's fixed position in its zone.
     pub place: usize,
-    /// What Kubernetes believes.
-    pub belief: Belief,
-    /// How long ago the last heartbeat arrived; none before the first, and among very many machines
-    /// none of one that is well.
+    /// The status that Kubernetes reports.
+    pub belief: ReportedStatus,
+    /// The time since the last heartbeat. `None` before the first one, and for healthy nodes in a large
+    /// cluster.
     pub beat: Option<Span>,
-    /// How long it may be silent.
+    /// The node monitor grace period.
     pub grace: Span,
-    /// What is wrong, if anything is.
-    pub fault: Option<Fault>,
-    /// It has no power because somebody shut it down.
+    /// The machine's fault, if any.
+    pub fault: Option<MachineFault>,
+    /// Whether the machine was shut down deliberately.
     pub was_shut_down: bool,
-    /// No new pods are wanted here.
+    /// Whether the node is marked unschedulable.
     pub cordoned: bool,
-    /// What its kubelet says runs short, as the condition is called: `MemoryPressure`.
+    /// The pressure condition that the kubelet reports, such as `MemoryPressure`.
     pub pressure: Option<Str>,
-    /// What runs there.
-    pub pods: Vec<Pod>,
-    /// Processors that pods may use \[thousandths\].
+    /// The pods on the machine.
+    pub pods: Vec<PodView>,
+    /// Allocatable CPU in millicores.
     pub cpu: i64,
-    /// Processors that all its pods ask for, those of the system too \[thousandths\].
+    /// The CPU requests of all pods, including system pods, in millicores.
     pub taken: i64,
-    /// What became of the requests of the last three seconds.
+    /// The request outcomes of the last three seconds.
     pub answers: Answers,
 }
 
-/// A heartbeat comes every ten seconds; one that is older than this is late.
-pub const LATE: Span = Span::secs(11);
+/// Heartbeats are sent every ten seconds, so an older one is overdue.
+pub const HEARTBEAT_OVERDUE_AFTER: Span = Span::secs(11);
 
-impl Node {
-    /// What is wrong with it, in a word.
+impl NodeView {
+    /// A short label for the machine's fault, if any.
     #[must_use]
     pub fn label(&self) -> Option<Label> {
         self.fault.map(|fault| if self.was_shut_down { Label::ShutDown } else { fault.label() })
     }
 
-    /// Whether a heartbeat is overdue, or the node is given up.
+    /// Whether a heartbeat is overdue or the node is `Unknown`.
     #[must_use]
     pub fn is_late(&self) -> bool {
-        self.belief == Belief::Unknown || self.beat.is_some_and(|beat| beat > LATE)
+        self.belief == ReportedStatus::Unknown
+            || self.beat.is_some_and(|beat| beat > HEARTBEAT_OVERDUE_AFTER)
     }
 
-    /// What is left until it is given up \[thousandths\].
+    /// The remaining fraction of the grace period, in thousandths.
     #[must_use]
     pub fn left(&self) -> u64 {
         let grace = self.grace.as_nanos().max(1);
@@ -246,74 +258,75 @@ impl Node {
     }
 }
 
-/// Who calls the Services.
+/// Request totals for all clients.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub struct Customers {
-    /// How often \[thousandths of a request per second\].
+pub struct ClientSummary {
+    /// The request rate in thousandths of a request per second.
     pub rate: u64,
     /// Requests of the last three seconds.
     pub late: Answers,
-    /// Lost since the beginning.
+    /// The requests lost since the start of the run.
     pub lost: u64,
 }
 
-/// Something that happened.
+/// An entry in the picture's event log.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Entry {
-    /// What it opens.
+pub struct RecentEvent {
+    /// The item to open for details.
     pub target: Target,
-    /// When.
+    /// The formatted time.
     pub at: String,
-    /// What.
+    /// The description of the event.
     pub text: String,
 }
 
 impl Picture {
-    /// The sentences above it.
+    /// The picture's headline.
     #[must_use]
     pub fn head(&self) -> &Headline {
         match self {
             Picture::Cluster(cluster) => &cluster.head,
-            Picture::Ballot(ballot) => &ballot.head,
-            Picture::Futures(both) => &both.head,
+            Picture::Ballot(election) => &election.head,
+            Picture::Futures(comparison) => &comparison.head,
             Picture::Chart(chart) => &chart.head,
         }
     }
 
-    /// Everything that can be chosen, in the order of reading.
+    /// All selectable items in reading order.
     #[must_use]
     pub fn targets(&self) -> Vec<&Target> {
         match self {
             Picture::Cluster(cluster) => cluster.targets(),
-            Picture::Ballot(ballot) => ballot.seats.iter().map(|seat| &seat.target).collect(),
+            Picture::Ballot(election) => election.seats.iter().map(|seat| &seat.target).collect(),
             Picture::Futures(_) => Vec::new(),
             Picture::Chart(chart) => chart.targets(),
         }
     }
 
-    /// What has just changed, else what is in trouble, the worst first: whoever asks "why?" without
-    /// choosing asks about it.
+    /// The item that "why?" explains when nothing is selected: the latest change, or else the worst problem.
     #[must_use]
     pub fn focus(&self) -> Option<&Target> {
         if let Picture::Chart(chart) = self {
-            return chart.focus();
+            return chart.default_target();
         }
         let Picture::Cluster(cluster) = self else { return None };
-        let changed = cluster.news.iter().find_map(|(whom, _)| whom.as_ref());
-        changed.or_else(|| cluster.trouble()).or_else(|| cluster.news.first().map(|(_, what)| what))
+        let changed = cluster.news.iter().find_map(|(target, _)| target.as_ref());
+        changed
+            .or_else(|| cluster.most_severe_problem())
+            .or_else(|| cluster.news.first().map(|(_, event)| event))
     }
 }
 
-/// With more nodes than this a zone is chosen as one.
-pub const CARDS_MAX: usize = 60;
+/// With more nodes than this, only whole zones can be selected.
+pub const MAX_NODE_CARDS: usize = 60;
 
-impl Cluster {
+impl ClusterPicture {
     /// All machines.
-    pub fn nodes(&self) -> impl Iterator<Item = &Node> {
+    pub fn nodes(&self) -> impl Iterator<Item = &NodeView> {
         self.zones.iter().flat_map(|zone| &zone.nodes)
     }
 
-    /// How many machines have a place.
+    /// The number of machine slots, including unregistered machines.
     #[must_use]
     pub fn room(&self) -> usize {
         self.zones.iter().map(|zone| zone.room).sum()
@@ -322,91 +335,98 @@ impl Cluster {
     /// Whether there are too many machines for a card each.
     #[must_use]
     pub fn is_crowded(&self) -> bool {
-        self.room() > CARDS_MAX
+        self.room() > MAX_NODE_CARDS
     }
 
-    /// What is in trouble, the worst first.
-    fn trouble(&self) -> Option<&Target> {
-        let down = |member: &&Member| member.standing.is_down() || member.is_cut;
+    fn most_severe_problem(&self) -> Option<&Target> {
+        let down = |member: &&EtcdMemberView| member.standing.is_down() || member.is_cut;
         let member = self.etcd.iter().find(down).map(|member| &member.target);
         if self.shut.is_some() && member.is_some() {
             return member;
         }
         if self.is_crowded() {
-            let troubled = |zone: &&Zone| {
+            let has_fault = |zone: &&ZoneView| {
                 zone.nodes.iter().any(|node| node.fault.is_some() || node.pressure.is_some())
             };
-            let zone = self.zones.iter().find(troubled);
-            let ailing = self.ailing.as_ref().map(|pod| &pod.target);
+            let zone = self.zones.iter().find(has_fault);
+            let unhealthy = self.ailing.as_ref().map(|pod| &pod.target);
             let zone = zone.and_then(|zone| zone.target.as_ref());
-            return zone.or(member).or(ailing).or_else(|| self.unrest());
+            return zone.or(member).or(unhealthy).or_else(|| self.notable_activity());
         }
         let faulty = self.nodes().filter(|node| node.fault.is_some());
         let node = faulty.min_by_key(|node| node.fault).map(|node| &node.target);
-        let refused = self.waiting.iter().find(|pod| pod.lack != Lack::Look);
-        let bad = |pod: &&Pod| matches!(pod.look, PodLook::Full | PodLook::Broken);
+        let refused = self.waiting.iter().find(|pod| pod.lack != PendingReason::Look);
+        let bad =
+            |pod: &&PodView| matches!(pod.look, PodDisplayState::Full | PodDisplayState::Broken);
         let pod = || self.nodes().flat_map(|node| &node.pods).find(bad).map(|pod| &pod.target);
-        let own = node.or_else(|| refused.map(|pod| &pod.target)).or_else(pod);
-        let short = self.short.as_ref().map(|it| &it.target);
-        let held = self.held.as_ref().and_then(|held| {
-            self.nodes().find(|node| node.name == held.node).map(|node| &node.target)
+        let primary = node.or_else(|| refused.map(|pod| &pod.target)).or_else(pod);
+        let short = self.short.as_ref().map(|shortage| &shortage.target);
+        let blocked = self.held.as_ref().and_then(|blocked| {
+            self.nodes().find(|node| node.name == blocked.node).map(|node| &node.target)
         });
-        let ailing = self.ailing.as_ref().map(|pod| &pod.target);
-        let pressed = self.nodes().find(|node| node.pressure.is_some()).map(|node| &node.target);
-        own.or(pressed).or(short).or(held).or(member).or(ailing).or_else(|| self.unrest())
+        let unhealthy = self.ailing.as_ref().map(|pod| &pod.target);
+        let pressured = self.nodes().find(|node| node.pressure.is_some()).map(|node| &node.target);
+        primary
+            .or(pressured)
+            .or(short)
+            .or(blocked)
+            .or(member)
+            .or(unhealthy)
+            .or_else(|| self.notable_activity())
     }
 
-    /// What the sentences speak of where nothing is broken: losses, a strain, work that nobody does, a pod
-    /// that comes or goes.
-    fn unrest(&self) -> Option<&Target> {
-        let strain = self.strains.first().map(|own| &own.target);
-        let last = self.log.last().filter(|_| !self.idle.is_empty()).map(|own| &own.target);
+    /// The headline's subject when nothing is broken: lost requests, a degradation, a missing leader, or a
+    /// starting or terminating pod.
+    fn notable_activity(&self) -> Option<&Target> {
+        let strain = self.strains.first().map(|strain| &strain.target);
+        let last = self.log.last().filter(|_| !self.idle.is_empty()).map(|entry| &entry.target);
         let pods = || self.nodes().flat_map(|node| &node.pods);
-        let moves = |pod: &&Pod| matches!(pod.look, PodLook::Starts(_) | PodLook::Ends);
-        let pod = || pods().find(moves).or_else(|| pods().filter(|pod| pod.new).last());
+        let is_changing =
+            |pod: &&PodView| matches!(pod.look, PodDisplayState::Starts(_) | PodDisplayState::Ends);
+        let pod = || pods().find(is_changing).or_else(|| pods().filter(|pod| pod.new).last());
         self.loss.as_ref().or(last).or(strain).or_else(|| pod().map(|pod| &pod.target))
     }
 
-    /// Everything that can be chosen, in the order of reading.
+    /// All selectable items in reading order.
     #[must_use]
     pub fn targets(&self) -> Vec<&Target> {
-        let mut all: Vec<&Target> = Vec::new();
+        let mut targets: Vec<&Target> = Vec::new();
         if let Layer::Chains(chains) = &self.layer {
             let nodes = self.nodes().filter(|_| !self.is_crowded()).map(|node| &node.target);
             let log = self.log.iter().map(|entry| &entry.target);
-            let own = chains.all.iter().flat_map(Chain::targets);
-            for target in own.chain(nodes).chain(log).chain(self.trouble()) {
-                if !all.contains(&target) {
-                    all.push(target);
+            let chained = chains.all.iter().flat_map(Chain::targets);
+            for target in chained.chain(nodes).chain(log).chain(self.most_severe_problem()) {
+                if !targets.contains(&target) {
+                    targets.push(target);
                 }
             }
-            return all;
+            return targets;
         }
         if self.is_crowded() {
-            all.extend(self.zones.iter().filter_map(|zone| zone.target.as_ref()));
+            targets.extend(self.zones.iter().filter_map(|zone| zone.target.as_ref()));
         } else {
             for node in self.nodes() {
-                all.push(&node.target);
-                all.extend(node.pods.iter().map(|pod| &pod.target));
+                targets.push(&node.target);
+                targets.extend(node.pods.iter().map(|pod| &pod.target));
             }
         }
-        all.extend(self.waiting.iter().map(|pod| &pod.target));
-        all.extend(self.short.iter().map(|it| &it.target));
-        all.extend(self.ailing.iter().map(|pod| &pod.target));
-        all.extend(self.etcd.iter().map(|member| &member.target));
-        all.extend(self.log.iter().map(|entry| &entry.target));
+        targets.extend(self.waiting.iter().map(|pod| &pod.target));
+        targets.extend(self.short.iter().map(|shortage| &shortage.target));
+        targets.extend(self.ailing.iter().map(|pod| &pod.target));
+        targets.extend(self.etcd.iter().map(|member| &member.target));
+        targets.extend(self.log.iter().map(|entry| &entry.target));
         let programs = match &self.layer {
-            Layer::Components(own) => {
-                [own.controllers.target.as_ref(), own.scheduler.target.as_ref()]
+            Layer::Components(components) => {
+                [components.controllers.target.as_ref(), components.scheduler.target.as_ref()]
             }
             Layer::Machines | Layer::Chains(_) => [None, None],
         };
-        let strains = self.strains.iter().map(|own| &own.target);
-        for unseen in programs.into_iter().flatten().chain(strains).chain(&self.loss) {
-            if !all.contains(&unseen) {
-                all.push(unseen);
+        let strains = self.strains.iter().map(|strain| &strain.target);
+        for target in programs.into_iter().flatten().chain(strains).chain(&self.loss) {
+            if !targets.contains(&target) {
+                targets.push(target);
             }
         }
-        all
+        targets
     }
 }

@@ -5,131 +5,131 @@ use crate::api::Str;
 use crate::dashboard::page_model::Target;
 use crate::kernel::Span;
 
-/// How a pod stands in truth.
+/// The actual state of a pod.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum PodLook {
-    /// It works.
+pub enum PodDisplayState {
+    /// Running normally.
     Works,
-    /// It comes up; so far it is \[thousandths\].
+    /// Starting, with its progress in thousandths.
     Starts(u64),
-    /// It works as fast as it may, and requests wait.
+    /// Saturated, so requests are queueing.
     Full,
-    /// It does not work; its word says why.
+    /// Failing. The pod's `word` gives the reason.
     Broken,
-    /// It ends.
+    /// Terminating.
     Ends,
-    /// It went down with its machine.
+    /// Lost with its machine.
     Gone,
 }
 
-/// A pod.
+/// A pod as shown in the picture.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Pod {
+pub struct PodView {
     /// The Pod object.
     pub target: Target,
-    /// Its workload's name: what people call it.
+    /// The name of the pod's workload, used as its display name.
     pub name: String,
-    /// Its version, while its workload has two.
+    /// The pod's version, set only during a rollout.
     pub version: Option<String>,
-    /// It is of the newer one of two versions.
+    /// Whether the pod has the newer of two versions.
     pub new: bool,
-    /// How it stands.
-    pub look: PodLook,
-    /// Kubectl's word for its state.
+    /// The actual state of the pod.
+    pub look: PodDisplayState,
+    /// The status that kubectl shows.
     pub word: String,
-    /// Processors that it asks for \[thousandths\].
+    /// The CPU request in millicores.
     pub cpu: i64,
-    /// It answers late, and not because of its load.
+    /// Whether the pod responds slowly for a reason other than load.
     pub lags: bool,
-    /// Another one is made elsewhere when it is lost.
+    /// Whether a controller recreates the pod elsewhere if it is lost.
     pub replaced: bool,
 }
 
-/// Why a pod has no node.
+/// The reason that a pod is not scheduled.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Lack {
-    /// Nobody has looked yet.
+pub enum PendingReason {
+    /// The scheduler has not processed the pod yet.
     Look,
-    /// No node has so much processor free.
+    /// No node has enough free CPU.
     Cpu,
-    /// No node has so much memory free.
+    /// No node has enough free memory.
     Memory,
-    /// No node is as it wants it.
+    /// No node matches the pod's constraints.
     Match,
 }
 
 /// A pod without a node.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Waiting {
+pub struct PendingPodView {
     /// The Pod object.
     pub target: Target,
-    /// Its workload's name.
+    /// The name of the pod's workload.
     pub name: String,
-    /// What is missing.
-    pub lack: Lack,
-    /// Processors that it asks for \[thousandths\].
+    /// The reason that the pod is not scheduled.
+    pub lack: PendingReason,
+    /// The CPU request in millicores.
     pub cpu: i64,
 }
 
 /// A workload whose pods the API server refuses.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Short {
-    /// The refusal; its object where that is not told.
+pub struct ReplicaShortage {
+    /// The rejection, or the workload object if no rejection was recorded.
     pub target: Target,
-    /// Its name.
+    /// The name of the workload.
     pub name: String,
-    /// Pods that it has.
+    /// The current number of pods.
     pub have: u64,
-    /// Pods that it wants.
+    /// The desired number of pods.
     pub wanted: u64,
-    /// The quota that is the reason, if one is.
+    /// The quota that caused the rejection, if any.
     pub quota: Option<String>,
 }
 
-/// A pod in trouble that is not drawn.
+/// An unhealthy pod that is not drawn.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Ailing {
+pub struct UnhealthyPod {
     /// The Pod object.
     pub target: Target,
-    /// Its workload's name.
+    /// The name of the pod's workload.
     pub name: String,
-    /// Kubectl's word for its state.
+    /// The status that kubectl shows.
     pub word: String,
-    /// How many are in trouble, where no pod is drawn at all; else it is one of the system.
+    /// The number of unhealthy pods if no pods are drawn. `None` for a system pod.
     pub among: Option<usize>,
 }
 
-/// A drain that does not end.
+/// A drain that cannot finish.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Held {
-    /// The node.
+pub struct BlockedDrain {
+    /// The node being drained.
     pub node: Str,
-    /// The disruption budget that lets no pod go.
+    /// The disruption budget that blocks evictions.
     pub budget: Str,
 }
 
-/// A Deployment between two versions.
+/// A Deployment's rollout in progress.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Rollout {
-    /// Its name.
+pub struct RolloutView {
+    /// The name of the Deployment.
     pub name: String,
     /// The older and the newer version.
     pub versions: [String; 2],
-    /// Ready pods of each.
+    /// The number of ready pods of each version.
     pub ready: [usize; 2],
-    /// Pods of the newer one that are not ready yet.
+    /// The number of new pods that are not ready yet.
     pub coming: usize,
-    /// How many are wanted.
+    /// The desired number of pods.
     pub wanted: usize,
 }
 
-/// An autoscaler.
+/// The status of a HorizontalPodAutoscaler.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Scaler {
-    /// What it scales.
+pub struct AutoscalerView {
+    /// The name of the scale target.
     pub name: String,
-    /// Pods now, and wanted.
+    /// The current and desired replicas.
     pub pods: [i32; 2],
-    /// When it next looks; none when nobody does its work.
+    /// The time until the next sync, or `None` if the controller is not running.
     pub next: Option<Span>,
 }

@@ -1,29 +1,29 @@
-//! The model of the cluster's processes: where each runs, whether it does, and when it last talked.
+//! The model of the cluster's processes: their location, state and last messages.
 
 use crate::api::Str;
 use crate::cluster::Role;
 use crate::kernel::SimTime;
 
-/// A process of Kubernetes, or kubectl.
+/// A Kubernetes component or kubectl.
 #[derive(Clone, Debug)]
-pub struct Process {
+pub struct ProcessView {
     pub role: Role,
     /// `scheduler-1`, `kubelet@n2`.
     pub name: Str,
-    /// Empty for what runs outside the cluster.
+    /// Empty for a process outside the cluster.
     pub machine: Str,
-    pub runs: bool,
-    /// When its last recent message reached the API server; for a runtime, its kubelet.
+    pub is_running: bool,
+    /// When the process's last message reached the API server (for a runtime, the kubelet), if recent.
     pub sent: Option<SimTime>,
-    /// When the last recent message from there reached it.
+    /// When the process last received a message from that peer, if recent.
     pub received: Option<SimTime>,
 }
 
-/// A key of etcd.
+/// A key stored in etcd.
 #[derive(Clone, Debug)]
 pub struct StoredKey {
     pub key: String,
-    /// The object's kind and the most telling columns of `kubectl get`.
+    /// The object's kind and its main `kubectl get` columns.
     pub value: String,
     pub revision: i64,
 }

@@ -4,86 +4,86 @@ use crate::api::Str;
 use crate::dashboard::page_model::Target;
 use crate::raft::{Index, Term};
 
-use super::{Entry, Headline, Standing};
+use super::{EtcdMemberState, Headline, RecentEvent};
 
-/// The members of etcd, and what is on its way between them.
+/// The etcd members and the messages in flight between them.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Ballot {
-    /// The sentences above it.
+pub struct ElectionPicture {
+    /// The headline above the picture.
     pub head: Headline,
-    /// The members.
-    pub seats: Vec<Seat>,
-    /// How many votes make a leader.
+    /// The etcd members.
+    pub seats: Vec<ElectionMember>,
+    /// The number of votes needed to win.
     pub majority: usize,
-    /// The first index of the logs as they are shown.
+    /// The first log index that is shown.
     pub first: Index,
-    /// The last things that happened, the newest last.
-    pub events: Vec<Entry>,
-    /// What was sent and has not arrived, and what was lost just now.
-    pub messages: Vec<Ticket>,
+    /// Recent events, newest last.
+    pub events: Vec<RecentEvent>,
+    /// Messages that are in flight or were just dropped.
+    pub messages: Vec<ElectionMessage>,
 }
 
 /// A member in an election.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Seat {
-    /// Its process.
+pub struct ElectionMember {
+    /// The member's process.
     pub target: Target,
-    /// Its name.
+    /// The name of the member.
     pub name: Str,
-    /// How it stands.
-    pub standing: Standing,
-    /// It runs, and reaches no majority.
+    /// The state of the member.
+    pub standing: EtcdMemberState,
+    /// Whether the member is running but cannot reach a quorum.
     pub is_cut: bool,
-    /// It led when it died or froze, or still believes to lead.
+    /// Whether the member was the leader when it went down, or is a stale leader.
     pub led: bool,
-    /// It only asks whether asking would be worth while.
+    /// Whether the member is in the pre-vote phase.
     pub asks_first: bool,
-    /// Its term.
+    /// The member's current term.
     pub term: Term,
-    /// What is left of its election timeout \[thousandths\].
+    /// The remaining fraction of the election timeout, in thousandths.
     pub patience: Option<u64>,
-    /// The votes that it got, itself included.
+    /// The votes received, including the member's own.
     pub votes: usize,
-    /// For whom it voted in this term.
+    /// The candidate that the member voted for in this term.
     pub voted: Option<Str>,
-    /// The terms of the last entries of its log; none where it has none.
+    /// The terms of the last log entries, with `None` for missing entries.
     pub log: Vec<Option<Term>>,
-    /// Up to here its log is decided, as far as it knows.
+    /// The member's commit index.
     pub commit: Index,
 }
 
 /// A message between two members.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Ticket {
-    /// Who sent it, by place.
+pub struct ElectionMessage {
+    /// The index of the sender.
     pub from: usize,
-    /// Whom it is for, by place.
+    /// The index of the receiver.
     pub to: usize,
-    /// What it asks or answers.
-    pub word: Word,
-    /// How far it is \[thousandths\].
+    /// The type of the message.
+    pub word: ElectionMessageKind,
+    /// The fraction of the distance travelled, in thousandths.
     pub way: u64,
-    /// It never arrives.
+    /// Whether the message is dropped.
     pub lost: bool,
 }
 
-/// What members say to each other.
+/// The type of a Raft message.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Word {
-    /// Would you vote for me?
+pub enum ElectionMessageKind {
+    /// A pre-vote request.
     WouldYou,
-    /// Vote for me?
+    /// A vote request.
     Vote,
-    /// Yes.
+    /// A granted vote.
     Yes,
-    /// No.
+    /// A rejection.
     No,
-    /// I lead.
+    /// A heartbeat from the leader.
     Lead,
-    /// Write this down.
+    /// A request to append entries.
     Write,
-    /// I have it.
+    /// An acknowledgement from a follower.
     Have,
-    /// Something else.
+    /// Any other message.
     Other,
 }

@@ -2,23 +2,23 @@
 
 use crate::api::Str;
 
-use super::State;
+use super::ElementState;
 
 /// The requests of one client, and the Services that they pass.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Route {
+pub struct ClientRoute {
     /// The client's name.
     pub name: Str,
-    /// How often it calls \[thousandths of a request per second\].
+    /// The request rate in thousandths of a request per second.
     pub rate: u64,
     /// The Services in order, each with whether a working pod is behind it.
     pub hops: Vec<(String, bool)>,
     /// The hop at which requests are being lost.
     pub breaks_at: Option<usize>,
     /// `Degraded` while some requests are lost, `Lost` while all are.
-    pub state: State,
+    pub state: ElementState,
     /// Requests lost since the beginning.
     pub lost: u64,
-    /// It only views pages: another client sends orders through the same first Service.
+    /// Whether the client only views pages while another sends orders through the same first Service.
     pub views_pages: bool,
 }

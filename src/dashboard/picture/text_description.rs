@@ -9,92 +9,96 @@ use crate::texts::dashboard::views::cluster_picture::{Label, Spoken as W};
 use crate::texts::dashboard::views::compare::Fate;
 
 use super::{
-    Ballot, Belief, Cluster, Fault, Futures, Headline, Knows, Lack, Node, Office, Picture, Pod,
-    PodLook, Shut, Side, Standing, Word,
+    BranchComparison, BranchOutcome, ClusterPicture, ElectedComponent, ElectionMessageKind,
+    ElectionPicture, EtcdMemberState, Headline, MachineFault, MachineKnowledge, NodeView,
+    PendingReason, Picture, PodDisplayState, PodView, ReportedStatus, WriteOutage,
 };
 
-/// A sentence, and what it speaks of.
-type Said<'a> = (Option<&'a Target>, String);
+/// A sentence and the item that it refers to.
+type PictureSentence<'a> = (Option<&'a Target>, String);
 
-/// A picture from top to bottom.
+/// Describes a picture from top to bottom.
 #[must_use]
-pub fn sentences(picture: &Picture, lang: Lang) -> Vec<Said<'_>> {
-    let mut said = head(picture.head());
+pub fn sentences(picture: &Picture, lang: Lang) -> Vec<PictureSentence<'_>> {
+    let mut out = headline_sentences(picture.head());
     match picture {
-        Picture::Cluster(cluster) => of_cluster(cluster, lang, &mut said),
-        Picture::Ballot(ballot) => of_ballot(ballot, lang, &mut said),
-        Picture::Futures(both) => of_futures(both, lang, &mut said),
-        Picture::Chart(chart) => said.extend(chart.spoken(lang)),
+        Picture::Cluster(cluster) => describe_cluster(cluster, lang, &mut out),
+        Picture::Ballot(election) => describe_election(election, lang, &mut out),
+        Picture::Futures(comparison) => describe_comparison(comparison, lang, &mut out),
+        Picture::Chart(chart) => out.extend(chart.describe(lang)),
     }
-    said
+    out
 }
 
-fn head(head: &Headline) -> Vec<Said<'_>> {
-    let all = [&head.more, &head.step].into_iter().filter(|text| !text.is_empty());
-    all.map(|text| (None, text.clone())).collect()
+fn headline_sentences(head: &Headline) -> Vec<PictureSentence<'_>> {
+    let parts = [&head.more, &head.step].into_iter().filter(|text| !text.is_empty());
+    parts.map(|text| (None, text.clone())).collect()
 }
 
-/// A member's standing in a word.
-fn standing(standing: Standing, lang: Lang) -> &'static str {
-    match standing {
-        Standing::Leader => Label::Leader,
-        Standing::Follower => Label::Follower,
-        Standing::Learner => Label::Learner,
-        Standing::Removed => Label::Removed,
-        Standing::Candidate => Label::Candidate,
-        Standing::Dead => Label::Dead,
-        Standing::Frozen => Label::Frozen,
+fn member_state_label(state: EtcdMemberState, lang: Lang) -> &'static str {
+    match state {
+        EtcdMemberState::Leader => Label::Leader,
+        EtcdMemberState::Follower => Label::Follower,
+        EtcdMemberState::Learner => Label::Learner,
+        EtcdMemberState::Removed => Label::Removed,
+        EtcdMemberState::Candidate => Label::Candidate,
+        EtcdMemberState::Dead => Label::Dead,
+        EtcdMemberState::Frozen => Label::Frozen,
     }
     .text(lang)
 }
 
-fn of_cluster<'a>(cluster: &'a Cluster, lang: Lang, said: &mut Vec<Said<'a>>) {
+fn describe_cluster<'a>(
+    cluster: &'a ClusterPicture,
+    lang: Lang,
+    out: &mut Vec<PictureSentence<'a>>,
+) {
     for member in &cluster.etcd {
-        let text = format!("{}: {}", member.name, standing(member.standing, lang));
+        let text = format!("{}: {}", member.name, member_state_label(member.standing, lang));
         let text = if member.is_cut { format!("{text}; {}", Label::Cut.text(lang)) } else { text };
-        said.push((Some(&member.target), text));
+        out.push((Some(&member.target), text));
     }
-    let shut = cluster.shut.map(|shut| match shut {
-        Shut::NoLeader => Label::NoLeader,
-        Shut::NoMajority => Label::NoMajority,
-        Shut::NoApi => Label::NoApi,
-        Shut::NoSpace => Label::NoSpace,
+    let outage = cluster.shut.map(|outage| match outage {
+        WriteOutage::NoLeader => Label::NoLeader,
+        WriteOutage::NoMajority => Label::NoMajority,
+        WriteOutage::NoApi => Label::NoApi,
+        WriteOutage::NoSpace => Label::NoSpace,
     });
-    let idle = cluster.idle.iter().map(|office| match office {
-        Office::Scheduler => Label::NoScheduler,
-        Office::Controllers => Label::NoControllers,
+    let idle = cluster.idle.iter().map(|component| match component {
+        ElectedComponent::Scheduler => Label::NoScheduler,
+        ElectedComponent::Controllers => Label::NoControllers,
     });
-    said.extend(shut.into_iter().chain(idle).map(|key| (None, key.text(lang).to_owned())));
-    said.extend(cluster.strains.iter().map(|own| (None, own.word.clone())));
-    let believed = if cluster.person.is_some() { Label::Known } else { Label::Believed };
-    said.push((None, format!("{}; {}:", believed.text(lang), Label::True.text(lang))));
+    out.extend(outage.into_iter().chain(idle).map(|key| (None, key.text(lang).to_owned())));
+    out.extend(cluster.strains.iter().map(|strain| (None, strain.word.clone())));
+    let heading = if cluster.person.is_some() { Label::Known } else { Label::Believed };
+    out.push((None, format!("{}; {}:", heading.text(lang), Label::True.text(lang))));
     if let Some(person) = &cluster.person {
-        said.push((None, format!("{}: {}; {}", Label::Person.text(lang), person.does, person.sum)));
-        let all = cluster.nodes().zip(&person.knows);
-        all.for_each(|(node, knows)| machine(node, knows, lang, said));
+        out.push((None, format!("{}: {}; {}", Label::Person.text(lang), person.does, person.sum)));
+        let machines = cluster.nodes().zip(&person.knows);
+        machines.for_each(|(node, knowledge)| describe_machine(node, knowledge, lang, out));
     } else if cluster.is_crowded() {
-        zones(cluster, lang, said);
+        describe_zones(cluster, lang, out);
     } else {
-        cluster.nodes().for_each(|one| node(one, lang, said));
+        cluster.nodes().for_each(|node| describe_node(node, lang, out));
     }
     for pod in &cluster.waiting {
         let key = match pod.lack {
-            Lack::Look => Label::NotPlaced,
-            Lack::Cpu | Lack::Memory => Label::NoFit,
-            Lack::Match => Label::NoMatch,
+            PendingReason::Look => Label::NotPlaced,
+            PendingReason::Cpu | PendingReason::Memory => Label::NoFit,
+            PendingReason::Match => Label::NoMatch,
         };
-        said.push((Some(&pod.target), format!("{}: {}", pod.name, key.text(lang))));
+        out.push((Some(&pod.target), format!("{}: {}", pod.name, key.text(lang))));
     }
     if cluster.queue > cluster.waiting.len() {
         let more = (cluster.queue - cluster.waiting.len()).to_string();
-        said.push((None, Label::MorePods.fill(lang, &[("count", more)])));
+        out.push((None, Label::MorePods.fill(lang, &[("count", more)])));
     }
-    story(cluster, lang, said);
-    super::layer_description::describe(cluster, lang, said);
-    if let Some(it) = cluster.customers {
-        let rate = number_format::rate(lang, it.rate);
-        let lost = number_format::count(lang, it.lost);
-        // The present second is not over.
+    describe_rollout_and_autoscaler(cluster, lang, out);
+    super::layer_description::describe(cluster, lang, out);
+    if let Some(clients) = cluster.customers {
+        let rate = number_format::rate(lang, clients.rate);
+        let lost = number_format::count(lang, clients.lost);
+        // Skip the incomplete current second.
         let last = cluster.seconds.iter().rev().nth(1).copied().unwrap_or_default();
         let text = format!(
             "{}: {}; {} {}, {} {}; {} / {}: {}",
@@ -108,44 +112,49 @@ fn of_cluster<'a>(cluster: &'a Cluster, lang: Lang, said: &mut Vec<Said<'a>>) {
             Label::LostRow.text(lang),
             Label::Lost.fill(lang, &[("count", lost)]),
         );
-        said.push((None, text));
+        out.push((None, text));
     }
     for entry in &cluster.log {
-        said.push((Some(&entry.target), format!("{}: {}", entry.at, entry.text)));
+        out.push((Some(&entry.target), format!("{}: {}", entry.at, entry.text)));
     }
 }
 
-fn belief(belief: Belief, lang: Lang) -> &'static str {
-    match belief {
-        Belief::Ready => "Ready",
-        Belief::NotReady => "NotReady",
-        Belief::Unknown => "Unknown",
-        Belief::Deleted => Label::Deleted.text(lang),
-        Belief::Nothing => Label::Boots.text(lang),
+fn status_label(status: ReportedStatus, lang: Lang) -> &'static str {
+    match status {
+        ReportedStatus::Ready => "Ready",
+        ReportedStatus::NotReady => "NotReady",
+        ReportedStatus::Unknown => "Unknown",
+        ReportedStatus::Deleted => Label::Deleted.text(lang),
+        ReportedStatus::Nothing => Label::Boots.text(lang),
     }
 }
 
-/// A machine without Kubernetes.
-fn machine<'a>(node: &'a Node, knows: &Knows, lang: Lang, said: &mut Vec<Said<'a>>) {
-    let mut parts = vec![format!("{} {}", node.name, knows.saw), knows.ago.clone()];
-    parts.extend(node.label().map(|it| it.text(lang).to_owned()));
-    parts.push(knows.stale.clone());
+/// Describes a machine in a scenario without Kubernetes.
+fn describe_machine<'a>(
+    node: &'a NodeView,
+    knowledge: &MachineKnowledge,
+    lang: Lang,
+    out: &mut Vec<PictureSentence<'a>>,
+) {
+    let mut parts = vec![format!("{} {}", node.name, knowledge.saw), knowledge.ago.clone()];
+    parts.extend(node.label().map(|label| label.text(lang).to_owned()));
+    parts.push(knowledge.stale.clone());
     parts.retain(|part| !part.is_empty());
-    said.push((Some(&node.target), parts.join("; ")));
-    said.extend(node.pods.iter().map(|one| (Some(&one.target), pod(one, lang))));
+    out.push((Some(&node.target), parts.join("; ")));
+    out.extend(node.pods.iter().map(|pod| (Some(&pod.target), describe_pod(pod, lang))));
 }
 
-fn node<'a>(node: &'a Node, lang: Lang, said: &mut Vec<Said<'a>>) {
-    let mut parts = vec![format!("{} {}", node.name, belief(node.belief, lang))];
+fn describe_node<'a>(node: &'a NodeView, lang: Lang, out: &mut Vec<PictureSentence<'a>>) {
+    let mut parts = vec![format!("{} {}", node.name, status_label(node.belief, lang))];
     if let Some(beat) = node.beat.filter(|_| node.is_late()) {
         parts.push(W::Beat.fill(lang, &[("secs", beat.as_secs().to_string())]));
         let left = node.grace.saturating_sub(beat).as_secs();
-        if node.belief != Belief::Unknown && left > 0 {
+        if node.belief != ReportedStatus::Unknown && left > 0 {
             parts.push(W::GivesUp.fill(lang, &[("secs", left.to_string())]));
         }
     }
-    parts.extend(node.label().map(|it| it.text(lang).to_owned()));
-    parts.extend(node.pressure.iter().map(|it| it.to_string()));
+    parts.extend(node.label().map(|label| label.text(lang).to_owned()));
+    parts.extend(node.pressure.iter().map(|pressure| pressure.to_string()));
     if node.cordoned {
         parts.push(Label::Cordoned.text(lang).to_owned());
     }
@@ -154,21 +163,21 @@ fn node<'a>(node: &'a Node, lang: Lang, said: &mut Vec<Said<'a>>) {
         let args = args.map(|(name, count)| (name, count.to_string()));
         parts.push(W::LostHere.fill(lang, &args));
     }
-    said.push((Some(&node.target), parts.join("; ")));
-    said.extend(node.pods.iter().map(|one| (Some(&one.target), pod(one, lang))));
+    out.push((Some(&node.target), parts.join("; ")));
+    out.extend(node.pods.iter().map(|pod| (Some(&pod.target), describe_pod(pod, lang))));
 }
 
-fn pod(pod: &Pod, lang: Lang) -> String {
+fn describe_pod(pod: &PodView, lang: Lang) -> String {
     let state = match pod.look {
-        PodLook::Works => W::Works.text(lang).to_owned(),
-        PodLook::Starts(part) => {
+        PodDisplayState::Works => W::Works.text(lang).to_owned(),
+        PodDisplayState::Starts(part) => {
             let args = [("percent", (part / 10).to_string())];
             W::Starts.fill(lang, &args)
         }
-        PodLook::Full => Label::Full.text(lang).to_owned(),
-        PodLook::Broken => pod.word.clone(),
-        PodLook::Ends => W::Ends.text(lang).to_owned(),
-        PodLook::Gone => W::Gone.text(lang).to_owned(),
+        PodDisplayState::Full => Label::Full.text(lang).to_owned(),
+        PodDisplayState::Broken => pod.word.clone(),
+        PodDisplayState::Ends => W::Ends.text(lang).to_owned(),
+        PodDisplayState::Gone => W::Gone.text(lang).to_owned(),
     };
     match &pod.version {
         Some(version) => format!("{} {version}: {state}", pod.name),
@@ -176,72 +185,86 @@ fn pod(pod: &Pod, lang: Lang) -> String {
     }
 }
 
-/// Zones with how many of their nodes are how.
-fn zones<'a>(cluster: &'a Cluster, lang: Lang, said: &mut Vec<Said<'a>>) {
+/// Lists each zone's node counts by status.
+fn describe_zones<'a>(cluster: &'a ClusterPicture, lang: Lang, out: &mut Vec<PictureSentence<'a>>) {
     for zone in &cluster.zones {
         let mut parts = Vec::new();
-        for state in
-            [Belief::Ready, Belief::NotReady, Belief::Unknown, Belief::Nothing, Belief::Deleted]
-        {
+        for state in [
+            ReportedStatus::Ready,
+            ReportedStatus::NotReady,
+            ReportedStatus::Unknown,
+            ReportedStatus::Nothing,
+            ReportedStatus::Deleted,
+        ] {
             let count = zone.nodes.iter().filter(|node| node.belief == state).count();
             if count > 0 {
                 let count = number_format::count(lang, u64::try_from(count).unwrap_or(0));
-                parts.push(format!("{count} {}", belief(state, lang)));
+                parts.push(format!("{count} {}", status_label(state, lang)));
             }
         }
-        let mut faults: OrderedMap<Fault, usize> = OrderedMap::new();
+        let mut faults: OrderedMap<MachineFault, usize> = OrderedMap::new();
         for fault in zone.nodes.iter().filter_map(|node| node.fault) {
             *faults.entry(fault).or_default() += 1;
         }
         let faults = faults.into_iter();
         parts.extend(faults.map(|(fault, count)| format!("{}: {count}", fault.label().text(lang))));
-        said.push((zone.target.as_ref(), format!("{} {}", zone.name, parts.join("; "))));
+        out.push((zone.target.as_ref(), format!("{} {}", zone.name, parts.join("; "))));
     }
 }
 
-/// A Deployment between two versions, and the autoscaler.
-fn story(cluster: &Cluster, lang: Lang, said: &mut Vec<Said<'_>>) {
-    if let Some(it) = &cluster.rollout {
-        let [old, new] = &it.versions;
-        let counts = format!("{old}: {}; {new}: {} + {}", it.ready[0], it.ready[1], it.coming);
-        said.push((None, format!("{}: {counts}", it.name)));
+fn describe_rollout_and_autoscaler(
+    cluster: &ClusterPicture,
+    lang: Lang,
+    out: &mut Vec<PictureSentence<'_>>,
+) {
+    if let Some(rollout) = &cluster.rollout {
+        let [old, new] = &rollout.versions;
+        let counts = format!(
+            "{old}: {}; {new}: {} + {}",
+            rollout.ready[0], rollout.ready[1], rollout.coming
+        );
+        out.push((None, format!("{}: {counts}", rollout.name)));
     }
-    if let Some(it) = &cluster.scaler {
+    if let Some(scaler) = &cluster.scaler {
         let args = [
-            ("name", it.name.clone()),
-            ("pods", it.pods[0].to_string()),
-            ("wanted", it.pods[1].to_string()),
+            ("name", scaler.name.clone()),
+            ("pods", scaler.pods[0].to_string()),
+            ("wanted", scaler.pods[1].to_string()),
         ];
         let mut text = Label::ScalerWants.fill(lang, &args);
-        if let Some(next) = it.next {
+        if let Some(next) = scaler.next {
             let args = [("secs", next.as_secs().to_string())];
             text = format!("{text}; {}", Label::ScalerNext.fill(lang, &args));
         }
-        said.push((None, text));
+        out.push((None, text));
     }
 }
 
-fn of_futures<'a>(both: &'a Futures, lang: Lang, said: &mut Vec<Said<'a>>) {
-    for side in &both.sides {
-        of_side(side, lang, said);
+fn describe_comparison<'a>(
+    comparison: &'a BranchComparison,
+    lang: Lang,
+    out: &mut Vec<PictureSentence<'a>>,
+) {
+    for side in &comparison.sides {
+        describe_branch(side, lang, out);
     }
-    said.extend(both.gain.iter().map(|gain| (None, gain.text.clone())));
-    for (at, name) in &both.marks {
+    out.extend(comparison.gain.iter().map(|gain| (None, gain.text.clone())));
+    for (at, name) in &comparison.marks {
         let args = [("at", number_format::moment(lang, *at)), ("name", name.clone())];
-        said.push((None, Fate::Both.fill(lang, &args)));
+        out.push((None, Fate::Both.fill(lang, &args)));
     }
-    said.extend(both.why.iter().map(|text| (None, text.clone())));
+    out.extend(comparison.why.iter().map(|text| (None, text.clone())));
 }
 
-/// One future: when each workload was short of pods, and what was lost.
-fn of_side(side: &Side, lang: Lang, said: &mut Vec<Said<'_>>) {
+/// Lists when each workload lacked pods, and the lost requests.
+fn describe_branch(side: &BranchOutcome, lang: Lang, out: &mut Vec<PictureSentence<'_>>) {
     for row in &side.rows {
-        let of = [("side", side.name.clone()), ("name", row.name.clone())];
+        let names = [("side", side.name.clone()), ("name", row.name.clone())];
         if row.gaps.is_empty() {
-            said.push((None, Fate::Whole.fill(lang, &of)));
+            out.push((None, Fate::Whole.fill(lang, &names)));
         }
         for gap in &row.gaps {
-            let [side, name] = of.clone();
+            let [side, name] = names.clone();
             let mut args = vec![
                 side,
                 name,
@@ -257,62 +280,68 @@ fn of_side(side: &Side, lang: Lang, said: &mut Vec<Said<'_>>) {
                 }
                 None => Fate::MissingOn,
             };
-            said.push((None, key.fill(lang, &args)));
+            out.push((None, key.fill(lang, &args)));
         }
     }
     let args = [("side", side.name.clone()), ("lost", number_format::count(lang, side.lost))];
-    said.push((None, Fate::LostOf.fill(lang, &args)));
+    out.push((None, Fate::LostOf.fill(lang, &args)));
     for (at, name) in &side.marks {
         let args = [
             ("side", side.name.clone()),
             ("at", number_format::moment(lang, *at)),
             ("name", name.clone()),
         ];
-        said.push((None, Fate::At.fill(lang, &args)));
+        out.push((None, Fate::At.fill(lang, &args)));
     }
 }
 
-fn of_ballot<'a>(ballot: &'a Ballot, lang: Lang, said: &mut Vec<Said<'a>>) {
-    for seat in &ballot.seats {
-        let mut parts = vec![standing(seat.standing, lang).to_owned()];
-        if seat.led {
+fn describe_election<'a>(
+    election: &'a ElectionPicture,
+    lang: Lang,
+    out: &mut Vec<PictureSentence<'a>>,
+) {
+    for member in &election.seats {
+        let mut parts = vec![member_state_label(member.standing, lang).to_owned()];
+        if member.led {
             parts.push(Label::OldLeader.text(lang).to_owned());
         }
-        parts.push(Label::Term.fill(lang, &[("term", seat.term.to_string())]));
-        parts.extend(seat.is_cut.then(|| Label::Cut.text(lang).to_owned()));
-        if seat.standing == Standing::Candidate {
-            let votes = format!("{} {}/{}", Label::Votes.text(lang), seat.votes, ballot.majority);
+        parts.push(Label::Term.fill(lang, &[("term", member.term.to_string())]));
+        parts.extend(member.is_cut.then(|| Label::Cut.text(lang).to_owned()));
+        if member.standing == EtcdMemberState::Candidate {
+            let votes =
+                format!("{} {}/{}", Label::Votes.text(lang), member.votes, election.majority);
             parts.push(votes);
         }
-        if let Some(patience) = seat.patience {
-            parts.push(format!("{} %{}", Label::Timer.text(lang), patience / 10));
+        if let Some(timeout) = member.patience {
+            parts.push(format!("{} %{}", Label::Timer.text(lang), timeout / 10));
         }
-        if let Some(name) = &seat.voted {
+        if let Some(name) = &member.voted {
             parts.push(Label::VotedFor.fill(lang, &[("name", name.as_str())]));
         }
-        let last = ballot.first + u64::try_from(seat.log.iter().flatten().count()).unwrap_or(0);
-        let log = format!("{} {}–{}", Label::Log.text(lang), ballot.first, last.saturating_sub(1));
+        let last = election.first + u64::try_from(member.log.iter().flatten().count()).unwrap_or(0);
+        let log =
+            format!("{} {}–{}", Label::Log.text(lang), election.first, last.saturating_sub(1));
         parts.push(log);
-        said.push((Some(&seat.target), format!("{}: {}", seat.name, parts.join("; "))));
+        out.push((Some(&member.target), format!("{}: {}", member.name, parts.join("; "))));
     }
-    let name = |place: usize| ballot.seats.get(place).map(|seat| seat.name.as_str());
-    for message in &ballot.messages {
+    let name = |index: usize| election.seats.get(index).map(|member| member.name.as_str());
+    for message in &election.messages {
         let key = match message.word {
-            Word::WouldYou => Label::AskWould,
-            Word::Vote => Label::AskVote,
-            Word::Yes => Label::SayYes,
-            Word::No => Label::SayNo,
-            Word::Lead => Label::SayLead,
-            Word::Write => Label::SayWrite,
-            Word::Have => Label::SayHave,
-            Word::Other => continue,
+            ElectionMessageKind::WouldYou => Label::AskWould,
+            ElectionMessageKind::Vote => Label::AskVote,
+            ElectionMessageKind::Yes => Label::SayYes,
+            ElectionMessageKind::No => Label::SayNo,
+            ElectionMessageKind::Lead => Label::SayLead,
+            ElectionMessageKind::Write => Label::SayWrite,
+            ElectionMessageKind::Have => Label::SayHave,
+            ElectionMessageKind::Other => continue,
         };
         let (from, to) = (name(message.from).unwrap_or(""), name(message.to).unwrap_or(""));
         let lost = if message.lost { Label::LostRow.text(lang) } else { "" };
-        said.push((None, format!("{from} → {to}: {} {lost}", key.text(lang))));
+        out.push((None, format!("{from} → {to}: {} {lost}", key.text(lang))));
     }
-    for entry in &ballot.events {
-        said.push((Some(&entry.target), format!("{}: {}", entry.at, entry.text)));
+    for entry in &election.events {
+        out.push((Some(&entry.target), format!("{}: {}", entry.at, entry.text)));
     }
-    said.extend([Label::Rule1, Label::Rule2].map(|key| (None, key.text(lang).to_owned())));
+    out.extend([Label::Rule1, Label::Rule2].map(|key| (None, key.text(lang).to_owned())));
 }

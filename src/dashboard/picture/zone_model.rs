@@ -3,31 +3,31 @@
 use crate::api::Str;
 use crate::dashboard::page_model::Target;
 
-use super::Node;
+use super::NodeView;
 
-/// Machines that stand together.
+/// The machines of one zone.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Zone {
-    /// What is opened of it where machines are too many to be chosen one by one.
+pub struct ZoneView {
+    /// The item to open when there are too many machines to select individually.
     pub target: Option<Target>,
-    /// Its name; empty where the nodes name no zone.
+    /// The name of the zone. Empty if the nodes have no zone.
     pub name: Str,
-    /// Its machines that have registered, in their order.
-    pub nodes: Vec<Node>,
-    /// How many places it has: one for each machine that was ever planned here.
+    /// The registered machines, in order.
+    pub nodes: Vec<NodeView>,
+    /// The number of slots, one for each machine ever planned in this zone.
     pub room: usize,
 }
 
-impl Zone {
-    /// Its places in their order; those of machines that have not registered are empty.
+impl ZoneView {
+    /// The zone's slots in order, with `None` for unregistered machines.
     #[must_use]
-    pub fn places(&self) -> Vec<Option<&Node>> {
-        let mut places = vec![None; self.room];
+    pub fn places(&self) -> Vec<Option<&NodeView>> {
+        let mut slots = vec![None; self.room];
         for node in &self.nodes {
-            if let Some(place) = places.get_mut(node.place) {
-                *place = Some(node);
+            if let Some(slot) = slots.get_mut(node.place) {
+                *slot = Some(node);
             }
         }
-        places
+        slots
     }
 }

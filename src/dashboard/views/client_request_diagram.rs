@@ -2,9 +2,9 @@
 //! with the link that failed.
 
 use crate::api::Kind;
-use crate::dashboard::flow_diagram_model::{Diagram, Passing, Station};
+use crate::dashboard::flow_diagram_model::{Diagram, FlowStage, StageOutcome};
 use crate::dashboard::page_model::{Role, Text};
-use crate::dashboard::view_context::Scene;
+use crate::dashboard::view_context::ViewContext;
 use crate::kernel::Span;
 use crate::narration::client_names::client_name;
 use crate::narration::fact_sentence::lost_words;
@@ -21,213 +21,244 @@ use crate::wire::node_machine_messages::EntryPoint;
 use crate::wire::observer_notes::RequestLost;
 use crate::wire::request_hop::Hop;
 
-use super::shared_helpers::headline;
+use super::shared_helpers::status_line;
 use super::traffic_state;
 
-/// So long a loss is shown, whatever is served meanwhile: where every third request is lost, the picture
-/// must not look well two times of three.
-const NEWS: Span = Span::secs(5);
+/// How long a lost request stays on screen despite later successes. Otherwise a client that loses every third
+/// request would usually look healthy.
+const LOSS_DISPLAY_DURATION: Span = Span::secs(5);
 
-/// Where a request can get lost.
+/// A stage at which a request can fail.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Link {
-    Door,
+enum ClientRequestStage {
+    Entry,
     Name,
     Rule,
     Policy,
     Pod,
 }
 
-/// The request of a client that is shown.
-pub(super) fn of_moment<'w>(scene: &Scene<'_>, own: &'w ClientWays) -> Option<&'w Way> {
-    let is_news = |lost: &&Way| {
-        let is_last = own.served.as_ref().is_none_or(|served| served.at <= lost.at);
-        is_last || scene.run.now().since(lost.at) <= NEWS
+/// A recent lost request, or else the client's last successful one.
+pub(super) fn request_to_show<'w>(cx: &ViewContext<'_>, traces: &'w ClientWays) -> Option<&'w Way> {
+    let is_recent = |lost: &&Way| {
+        let is_last = traces.served.as_ref().is_none_or(|served| served.at <= lost.at);
+        is_last || cx.run.now().since(lost.at) <= LOSS_DISPLAY_DURATION
     };
-    own.lost.as_deref().filter(is_news).or(own.served.as_deref())
+    traces.lost.as_deref().filter(is_recent).or(traces.served.as_deref())
 }
 
-/// Whether a name was asked for and never answered.
-fn awaits(hop: &Hop) -> bool {
-    hop.lookup.as_ref().is_some_and(|own| matches!(own.answer, Answer::Awaited))
+/// Whether a DNS lookup was sent and never answered.
+fn is_awaiting_dns(hop: &Hop) -> bool {
+    hop.lookup.as_ref().is_some_and(|lookup| matches!(lookup.answer, Answer::Awaited))
 }
 
-/// The link at which a request was lost.
-fn broken(way: &Way) -> Option<Link> {
-    let last = way.hops.last();
-    Some(match way.end.lost? {
-        RequestLost::NoName | RequestLost::NoDns | RequestLost::Leaves => Link::Name,
-        RequestLost::Closed | RequestLost::Pending => Link::Door,
+fn failed_stage(trace: &Way) -> Option<ClientRequestStage> {
+    let last = trace.hops.last();
+    Some(match trace.end.lost? {
+        RequestLost::NoName | RequestLost::NoDns | RequestLost::Leaves => ClientRequestStage::Name,
+        RequestLost::Closed | RequestLost::Pending => ClientRequestStage::Entry,
         RequestLost::NoEndpoint
         | RequestLost::NoRule
         | RequestLost::Unavailable
-        | RequestLost::BadBackend => Link::Rule,
+        | RequestLost::BadBackend => ClientRequestStage::Rule,
         RequestLost::TimedOut | RequestLost::Refused => match last {
-            _ if way.end.barred.is_some() => Link::Policy,
-            Some(hop) if awaits(hop) => Link::Name,
-            Some(hop) if hop.choice.is_some() => Link::Pod,
-            Some(_) => Link::Rule,
-            None if way.end.pod.is_some() => Link::Pod,
-            None => Link::Door,
+            _ if trace.end.barred.is_some() => ClientRequestStage::Policy,
+            Some(hop) if is_awaiting_dns(hop) => ClientRequestStage::Name,
+            Some(hop) if hop.choice.is_some() => ClientRequestStage::Pod,
+            Some(_) => ClientRequestStage::Rule,
+            None if trace.end.pod.is_some() => ClientRequestStage::Pod,
+            None => ClientRequestStage::Entry,
         },
     })
 }
 
-/// Whether an ingress controller chose, or should have.
-fn is_led(way: &Way) -> bool {
+/// Whether the request was, or should have been, routed by an ingress controller.
+fn uses_ingress(trace: &Way) -> bool {
     use RequestLost::{BadBackend, NoRule, Unavailable};
-    way.end.led.is_some() || matches!(way.end.lost, Some(NoRule | Unavailable | BadBackend))
+    trace.end.led.is_some() || matches!(trace.end.lost, Some(NoRule | Unavailable | BadBackend))
 }
 
-/// The way of a request: link by link, or Service by Service where it went through several.
-pub(super) fn diagram(scene: &Scene<'_>, way: &Way) -> Diagram {
-    let (lang, end) = (scene.lang, &way.end);
-    let client = Station::new(W::Client.text(lang), Passing::Plain, client_name(lang, &end.client));
-    let mut stations = vec![client.and(&number_format::moment(lang, way.at))];
-    // A fault of DNS or a policy belongs to no Service: its link has to be seen.
-    let is_of_service =
-        matches!(broken(way), None | Some(Link::Rule | Link::Pod)) || lacks_pods(scene, way);
-    if is_of_service && !is_led(way) && traffic_state::services(way).len() > 1 {
-        stations.extend(hops(scene, way));
+/// Shows each stage of a request, or each Service if it passed through several.
+pub(super) fn request_diagram(cx: &ViewContext<'_>, trace: &Way) -> Diagram {
+    let (lang, end) = (cx.lang, &trace.end);
+    let client =
+        FlowStage::new(W::Client.text(lang), StageOutcome::Plain, client_name(lang, &end.client));
+    let mut stations = vec![client.and(&number_format::moment(lang, trace.at))];
+    // A DNS or policy failure belongs to no Service, so show the individual stages.
+    let is_of_service = matches!(
+        failed_stage(trace),
+        None | Some(ClientRequestStage::Rule | ClientRequestStage::Pod)
+    ) || has_no_ready_pods(cx, trace);
+    if is_of_service && !uses_ingress(trace) && traffic_state::visited_services(trace).len() > 1 {
+        stations.extend(service_stages(cx, trace));
     } else {
-        stations.extend(last_hop(scene, way));
+        stations.extend(last_hop_stages(cx, trace));
     }
     let answer = WayWords::Answer.text(lang);
-    stations.push(match broken(way) {
-        Some(_) => Station::new(answer, Passing::Unreached, W::NotCome.text(lang)),
-        None => Station::new(answer, Passing::Passes, &number_format::span(lang, end.took)),
+    stations.push(match failed_stage(trace) {
+        Some(_) => FlowStage::new(answer, StageOutcome::Unreached, W::NotCome.text(lang)),
+        None => FlowStage::new(answer, StageOutcome::Passes, &number_format::span(lang, end.took)),
     });
-    Diagram { target: None, says: says(scene, way), stations }
+    Diagram { target: None, says: summarize_request(cx, trace), stations }
 }
 
-/// One station for each Service of the path.
-fn hops(scene: &Scene<'_>, way: &Way) -> Vec<Station> {
-    let (lang, all) = (scene.lang, traffic_state::services(way));
-    let stations = all.iter().enumerate().map(|(place, service)| {
-        let Some(link) = broken(way).filter(|_| place + 1 == all.len()) else {
-            let hop = way.hops.iter().find(|hop| hop.called == **service);
+/// One box for each Service on the path.
+fn service_stages(cx: &ViewContext<'_>, trace: &Way) -> Vec<FlowStage> {
+    let (lang, services) = (cx.lang, traffic_state::visited_services(trace));
+    let stations = services.iter().enumerate().map(|(index, service)| {
+        let Some(stage) = failed_stage(trace).filter(|_| index + 1 == services.len()) else {
+            let hop = trace.hops.iter().find(|hop| hop.called == **service);
             let node = hop.and_then(|hop| hop.choice.as_ref()).map_or("", |choice| &choice.node);
-            return Station::new(&service.name, Passing::Passes, W::Reached.text(lang)).and(node);
+            return FlowStage::new(&service.name, StageOutcome::Passes, W::Reached.text(lang))
+                .and(node);
         };
-        match lacks_pods(scene, way) {
-            true => Station::new(&service.name, Passing::Stops, Arrival::NoPod.text(lang)),
-            false => stops(way, (link, &service.name), lang),
+        match has_no_ready_pods(cx, trace) {
+            true => FlowStage::new(&service.name, StageOutcome::Stops, Arrival::NoPod.text(lang)),
+            false => failure_stage(trace, (stage, &service.name), lang),
         }
     });
     stations.collect()
 }
 
-/// Whether a request failed because its Service has no ready pod. A headless one then has no DNS
-/// record either, which is only a symptom.
-fn lacks_pods(scene: &Scene<'_>, way: &Way) -> bool {
-    let (model, service) = (&scene.seen.model, way.end.told_of());
-    matches!(way.end.lost, Some(RequestLost::NoName | RequestLost::NoEndpoint))
+/// Whether a request failed because its Service has no ready pod. For a headless Service, the missing DNS
+/// record is only a symptom of that.
+fn has_no_ready_pods(cx: &ViewContext<'_>, trace: &Way) -> bool {
+    let (model, service) = (&cx.seen.model, trace.end.told_of());
+    matches!(trace.end.lost, Some(RequestLost::NoName | RequestLost::NoEndpoint))
         && !model.slices_of(service).is_empty()
         && model.get(Kind::Service, service).is_some()
         && model.ready_endpoints(service) == 0
 }
 
-/// The links of the last hop, behind the Service that it started from.
-fn last_hop(scene: &Scene<'_>, way: &Way) -> Vec<Station> {
-    let lang = scene.lang;
+/// The stages of the last hop, preceded by the calling Service.
+fn last_hop_stages(cx: &ViewContext<'_>, trace: &Way) -> Vec<FlowStage> {
+    let lang = cx.lang;
     let mut stations = Vec::new();
-    let before =
-        way.hops.iter().rev().nth(1).filter(|_| way.hops.len() > 1 + usize::from(is_led(way)));
+    let before = trace
+        .hops
+        .iter()
+        .rev()
+        .nth(1)
+        .filter(|_| trace.hops.len() > 1 + usize::from(uses_ingress(trace)));
     if let Some(hop) = before {
-        stations.push(Station::new(W::Via.text(lang), Passing::Passes, &hop.called.name));
+        stations.push(FlowStage::new(W::Via.text(lang), StageOutcome::Passes, &hop.called.name));
     }
-    let entry = if is_led(way) && before.is_none() { way.hops.first() } else { way.hops.last() };
-    let (entry, broken) = (entry.map(AsRef::as_ref), broken(way));
-    let unreached =
-        |name: &str| Station::new(name, Passing::Unreached, RequestWords::NotReached.text(lang));
+    let entry = if uses_ingress(trace) && before.is_none() {
+        trace.hops.first()
+    } else {
+        trace.hops.last()
+    };
+    let (entry, failed) = (entry.map(AsRef::as_ref), failed_stage(trace));
+    let unreached = |name: &str| {
+        FlowStage::new(name, StageOutcome::Unreached, RequestWords::NotReached.text(lang))
+    };
     let mut has_ended = false;
-    for link in links(scene, entry, broken) {
-        let name = name(scene, link, is_led(way) && before.is_none());
-        stations.push(match broken {
+    for stage in expected_stages(cx, entry, failed) {
+        let name = stage_name(cx, stage, uses_ingress(trace) && before.is_none());
+        stations.push(match failed {
             _ if has_ended => unreached(name),
-            Some(at) if at == link => stops(way, (link, name), lang),
-            Some(_) | None => passes(scene, (way, entry), (link, name)),
+            Some(at) if at == stage => failure_stage(trace, (stage, name), lang),
+            Some(_) | None => passed_stage(cx, (trace, entry), (stage, name)),
         });
-        has_ended |= broken == Some(link);
+        has_ended |= failed == Some(stage);
     }
     stations
 }
 
-/// The links that a request has or should have passed, in their order.
-fn links(scene: &Scene<'_>, entry: Option<&Hop>, broken: Option<Link>) -> Vec<Link> {
-    let is_on = |link: &Link| match link {
-        _ if broken == Some(*link) => true,
-        Link::Name => entry.is_some_and(|hop| hop.lookup.is_some()),
-        Link::Door => {
+/// The stages that apply to a request, in order.
+fn expected_stages(
+    cx: &ViewContext<'_>,
+    entry: Option<&Hop>,
+    failed: Option<ClientRequestStage>,
+) -> Vec<ClientRequestStage> {
+    let applies = |stage: &ClientRequestStage| match stage {
+        _ if failed == Some(*stage) => true,
+        ClientRequestStage::Name => entry.is_some_and(|hop| hop.lookup.is_some()),
+        ClientRequestStage::Entry => {
             entry.is_some_and(|hop| hop.lookup.is_none() && hop.door != EntryPoint::Inside)
         }
-        // Without Kubernetes an address leads to its container and nowhere else.
-        Link::Rule => scene.run.plan().by_hand.is_none(),
-        Link::Policy => false,
-        Link::Pod => true,
+        // Without Kubernetes an address maps directly to a container.
+        ClientRequestStage::Rule => cx.run.plan().by_hand.is_none(),
+        ClientRequestStage::Policy => false,
+        ClientRequestStage::Pod => true,
     };
-    // A policy may drop the question for the name already.
-    let all = match entry.is_some_and(awaits) {
-        true => [Link::Policy, Link::Name, Link::Door, Link::Rule, Link::Pod],
-        false => [Link::Name, Link::Door, Link::Rule, Link::Policy, Link::Pod],
+    // A policy can drop the DNS query itself.
+    let order = match entry.is_some_and(is_awaiting_dns) {
+        true => [
+            ClientRequestStage::Policy,
+            ClientRequestStage::Name,
+            ClientRequestStage::Entry,
+            ClientRequestStage::Rule,
+            ClientRequestStage::Pod,
+        ],
+        false => [
+            ClientRequestStage::Name,
+            ClientRequestStage::Entry,
+            ClientRequestStage::Rule,
+            ClientRequestStage::Policy,
+            ClientRequestStage::Pod,
+        ],
     };
-    all.into_iter().filter(is_on).collect()
+    order.into_iter().filter(applies).collect()
 }
 
-fn name(scene: &Scene<'_>, link: Link, is_led: bool) -> &'static str {
-    let by_hand = scene.run.plan().by_hand.is_some();
-    match link {
-        Link::Name if by_hand => WayWords::Name.text(scene.lang),
-        Link::Name => "DNS",
-        Link::Door => WayWords::Door.text(scene.lang),
-        Link::Rule if is_led => W::Router.text(scene.lang),
-        Link::Rule => WayWords::Rule.text(scene.lang),
-        Link::Policy => WayWords::Policy.text(scene.lang),
-        Link::Pod if by_hand => W::Container.text(scene.lang),
-        Link::Pod => WayWords::Pod.text(scene.lang),
+fn stage_name(cx: &ViewContext<'_>, stage: ClientRequestStage, via_ingress: bool) -> &'static str {
+    let by_hand = cx.run.plan().by_hand.is_some();
+    match stage {
+        ClientRequestStage::Name if by_hand => WayWords::Name.text(cx.lang),
+        ClientRequestStage::Name => "DNS",
+        ClientRequestStage::Entry => WayWords::Door.text(cx.lang),
+        ClientRequestStage::Rule if via_ingress => W::Router.text(cx.lang),
+        ClientRequestStage::Rule => WayWords::Rule.text(cx.lang),
+        ClientRequestStage::Policy => WayWords::Policy.text(cx.lang),
+        ClientRequestStage::Pod if by_hand => W::Container.text(cx.lang),
+        ClientRequestStage::Pod => WayWords::Pod.text(cx.lang),
     }
 }
 
 /// The pod that a request was sent to, and its node.
-fn pod(way: &Way) -> (&str, &str) {
-    match way.hops.last().and_then(|hop| hop.choice.as_ref()) {
+fn target_pod(trace: &Way) -> (&str, &str) {
+    match trace.hops.last().and_then(|hop| hop.choice.as_ref()) {
         Some(choice) => (&choice.target.pod.name, &choice.node),
-        None => (way.end.pod.as_ref().map_or("", |pod| &pod.name), ""),
+        None => (trace.end.pod.as_ref().map_or("", |pod| &pod.name), ""),
     }
 }
 
-fn passes(
-    scene: &Scene<'_>,
-    (way, entry): (&Way, Option<&Hop>),
-    (link, name): (Link, &str),
-) -> Station {
-    let lang = scene.lang;
-    let station = |word: &str| Station::new(name, Passing::Passes, word);
-    match link {
-        Link::Name => {
+fn passed_stage(
+    cx: &ViewContext<'_>,
+    (trace, entry): (&Way, Option<&Hop>),
+    (stage, name): (ClientRequestStage, &str),
+) -> FlowStage {
+    let lang = cx.lang;
+    let station = |word: &str| FlowStage::new(name, StageOutcome::Passes, word);
+    match stage {
+        ClientRequestStage::Name => {
             let is_cached =
-                entry.and_then(|hop| hop.lookup.as_ref()).is_some_and(|it| it.is_cached);
+                entry.and_then(|hop| hop.lookup.as_ref()).is_some_and(|lookup| lookup.is_cached);
             let word = if is_cached { W::Cached } else { W::Found };
             station(word.text(lang)).and(entry.map_or("", |hop| &hop.called.name))
         }
-        Link::Door | Link::Policy => {
+        ClientRequestStage::Entry | ClientRequestStage::Policy => {
             station(W::Open.text(lang)).and(entry.map_or("", |hop| &hop.node))
         }
-        Link::Rule => {
-            let last = way.hops.last();
-            let among = last.and_then(|hop| hop.choice.as_ref()).map_or(1, |choice| choice.among);
-            let by = way.end.led.as_ref().map(|led| led.rule.as_str());
-            let by = by.or(last.map(|hop| hop.called.name.as_str())).unwrap_or_default();
-            station(&W::Among.fill(lang, &[("count", among.to_string())])).and(by)
+        ClientRequestStage::Rule => {
+            let last = trace.hops.last();
+            let candidates =
+                last.and_then(|hop| hop.choice.as_ref()).map_or(1, |choice| choice.among);
+            let rule = trace.end.led.as_ref().map(|route| route.rule.as_str());
+            let rule = rule.or(last.map(|hop| hop.called.name.as_str())).unwrap_or_default();
+            station(&W::Among.fill(lang, &[("count", candidates.to_string())])).and(rule)
         }
-        Link::Pod => station(W::Reached.text(lang)).and(pod(way).0).and(pod(way).1),
+        ClientRequestStage::Pod => {
+            station(W::Reached.text(lang)).and(target_pod(trace).0).and(target_pod(trace).1)
+        }
     }
 }
 
-fn stops(way: &Way, (link, name): (Link, &str), lang: Lang) -> Station {
-    let end = &way.end;
+fn failure_stage(trace: &Way, (stage, name): (ClientRequestStage, &str), lang: Lang) -> FlowStage {
+    let end = &trace.end;
     let word = match end.lost {
-        _ if link == Link::Policy => W::Dropped.text(lang),
+        _ if stage == ClientRequestStage::Policy => W::Dropped.text(lang),
         Some(RequestLost::NoName) => W::NoName.text(lang),
         Some(RequestLost::Leaves) => W::Outward.text(lang),
         Some(RequestLost::Closed) => W::Shut.text(lang),
@@ -239,35 +270,41 @@ fn stops(way: &Way, (link, name): (Link, &str), lang: Lang) -> Station {
         Some(RequestLost::Refused) => W::Refuses.text(lang),
         Some(RequestLost::TimedOut | RequestLost::NoDns) | None => W::Silent.text(lang),
     };
-    let station = Station::new(name, Passing::Stops, word);
-    match link {
-        Link::Pod => station.and(pod(way).0).and(pod(way).1),
-        Link::Policy => station.and(policy(way)),
-        Link::Door | Link::Name | Link::Rule => station.and(&end.told_of().name),
+    let station = FlowStage::new(name, StageOutcome::Stops, word);
+    match stage {
+        ClientRequestStage::Pod => station.and(target_pod(trace).0).and(target_pod(trace).1),
+        ClientRequestStage::Policy => station.and(blocking_policy(trace)),
+        ClientRequestStage::Entry | ClientRequestStage::Name | ClientRequestStage::Rule => {
+            station.and(&end.told_of().name)
+        }
     }
 }
 
-fn policy(way: &Way) -> &str {
-    way.end.barred.as_ref().map_or("", |by| &by.policy.name)
+fn blocking_policy(trace: &Way) -> &str {
+    trace.end.barred.as_ref().map_or("", |denial| &denial.policy.name)
 }
 
-/// What became of a request, in a sentence.
-pub(super) fn says(scene: &Scene<'_>, way: &Way) -> Text {
-    let (lang, end) = (scene.lang, &way.end);
-    if end.beyond.is_some() && lacks_pods(scene, way) {
+pub(super) fn summarize_request(cx: &ViewContext<'_>, trace: &Way) -> Text {
+    let (lang, end) = (cx.lang, &trace.end);
+    if end.beyond.is_some() && has_no_ready_pods(cx, trace) {
         let args = [("service", end.told_of().name.as_str())];
-        return headline(scene, Role::Bad, &Arrival::NoEndpoint.fill(lang, &args));
+        return status_line(cx, Role::Bad, &Arrival::NoEndpoint.fill(lang, &args));
     }
-    let (role, key) = match broken(way) {
+    let (role, key) = match failed_stage(trace) {
         None => (Role::Good, W::SaysServed),
-        Some(Link::Name) => (Role::Bad, W::SaysName),
-        Some(Link::Door) => (Role::Bad, W::SaysDoor),
-        Some(Link::Rule) => (Role::Bad, W::SaysRule),
-        Some(Link::Policy) => (Role::Bad, W::SaysPolicy),
-        Some(Link::Pod) => (Role::Bad, W::SaysPod),
+        Some(ClientRequestStage::Name) => (Role::Bad, W::SaysName),
+        Some(ClientRequestStage::Entry) => (Role::Bad, W::SaysDoor),
+        Some(ClientRequestStage::Rule) => (Role::Bad, W::SaysRule),
+        Some(ClientRequestStage::Policy) => (Role::Bad, W::SaysPolicy),
+        Some(ClientRequestStage::Pod) => (Role::Bad, W::SaysPod),
     };
-    let why = end.lost.map_or("", |why| lost_words(lost_name(why), lang));
+    let reason = end.lost.map_or("", |reason| lost_words(lost_name(reason), lang));
     let took = number_format::span(lang, end.took);
-    let args = [("why", why), ("took", &took), ("pod", pod(way).0), ("policy", policy(way))];
-    headline(scene, role, &key.fill(lang, &args))
+    let args = [
+        ("why", reason),
+        ("took", &took),
+        ("pod", target_pod(trace).0),
+        ("policy", blocking_policy(trace)),
+    ];
+    status_line(cx, role, &key.fill(lang, &args))
 }

@@ -1,7 +1,7 @@
 //! The cluster map as a list: control plane, nodes by zone, and pods as cells.
 //!
-//! What stands here is what the cluster believes (the committed truth), with one exception: a
-//! machine that is off says so, since the reader knows more than Kubernetes does.
+//! Shows the state committed to etcd, with one exception: a machine that is down is marked as such, even if
+//! Kubernetes has not detected it.
 
 use crate::api::Kind;
 use crate::api::Node;
@@ -12,8 +12,10 @@ use crate::api::Str;
 use crate::api::well_known_constants;
 use crate::cluster::Machine as Host;
 use crate::cluster::Role as Seat;
-use crate::dashboard::page_model::{Block, Cell, Group, Machine, Map, Page, Role, Target, Text};
-use crate::dashboard::view_context::Scene;
+use crate::dashboard::page_model::{
+    Block, Cell, MachineBox, MachineGroup, MachineMap, Page, Role, Target, Text,
+};
+use crate::dashboard::view_context::ViewContext;
 use crate::kernel::{ActorState, OrderedMap};
 use crate::observe::Alike;
 use crate::texts::Key as _;
@@ -24,37 +26,34 @@ use super::objects::ROWS_MAX;
 use super::process_detail;
 use super::resource_request_bars;
 use super::shared_helpers::{
-    States, all_states, count_states, in_order, node_state, pod_state, shown,
+    StateCounts, count_all_pod_states, count_states, display_key, natural_sort_key, node_state,
+    pod_state,
 };
-use super::system_objects::{Fold, UNFOLDED, folded_row};
+use super::system_objects::{EXPANDED_SUFFIX, SystemObjectFilter, collapsed_row};
 use super::zone_summary;
 
 /// With more nodes than this a zone is one box.
-const BOXES_MAX: usize = 30;
-/// So many nodes of one zone are shown with their pods.
-const ZONE_MAX: usize = 100;
-/// Fewer, where they have more pods than this together: each is drawn for every key.
-const ZONE_PODS_MAX: usize = 800;
+const MAX_NODE_BOXES: usize = 30;
+const MAX_NODES_PER_ZONE: usize = 100;
+/// Fewer nodes are shown if their pods exceed this total, because each pod is redrawn on every key press.
+const MAX_PODS_PER_ZONE: usize = 800;
 
 /// The list called `name`: `machines` or `zone/ZONE`, with the system's pods folded or unfolded.
-pub(super) fn named(scene: &Scene<'_>, name: &str) -> Option<Page> {
-    let unfolded = name.strip_suffix(UNFOLDED).filter(|rest| *rest != "zone");
+pub(super) fn list_page_by_name(cx: &ViewContext<'_>, name: &str) -> Option<Page> {
+    let unfolded = name.strip_suffix(EXPANDED_SUFFIX).filter(|rest| *rest != "zone");
     let list = unfolded.unwrap_or(name);
     let zone = list.strip_prefix("zone/");
-    let mut page = (zone.is_some() || list == "machines").then(|| whole(scene, zone))?;
-    if unfolded.is_none()
-        && scene.filter.is_empty()
-        && scene.seen.model.count(Kind::Pod) <= ROWS_MAX
-    {
-        fold_system(scene, list, &mut page);
+    let mut page = (zone.is_some() || list == "machines").then(|| machine_list_page(cx, zone))?;
+    if unfolded.is_none() && cx.filter.is_empty() && cx.seen.model.count(Kind::Pod) <= ROWS_MAX {
+        collapse_system_pods(cx, list, &mut page);
     }
     Some(page)
 }
 
 /// Replaces the cells of the system's pods with one row below the machines.
-fn fold_system(scene: &Scene<'_>, list: &str, page: &mut Page) {
+fn collapse_system_pods(cx: &ViewContext<'_>, list: &str, page: &mut Page) {
     let Some(Block::Map(map)) = page.blocks.first_mut() else { return };
-    let fold = Fold::new(scene);
+    let fold = SystemObjectFilter::new(cx);
     let hides = |cell: &Cell| fold.hides_target(cell.target.as_ref());
     let machines = map.groups.iter().flat_map(|group| &group.machines);
     let count = machines.flat_map(|machine| &machine.cells).filter(|cell| hides(cell)).count();
@@ -62,64 +61,65 @@ fn fold_system(scene: &Scene<'_>, list: &str, page: &mut Page) {
         for machine in map.groups.iter_mut().flat_map(|group| &mut group.machines) {
             machine.cells.retain(|cell| !hides(cell));
         }
-        let text = Folded::Pods.fill(scene.lang, &[("count", count.to_string())]);
-        page.blocks.push(folded_row(list, text));
+        let text = Folded::Pods.fill(cx.lang, &[("count", count.to_string())]);
+        page.blocks.push(collapsed_row(list, text));
     }
 }
 
 /// The whole cluster, or one zone of it.
-fn whole(scene: &Scene<'_>, only: Option<&str>) -> Page {
-    let zones = zones(scene);
+fn machine_list_page(cx: &ViewContext<'_>, only: Option<&str>) -> Page {
+    let zones = nodes_by_zone(cx);
     let nodes: usize = zones.values().map(Vec::len).sum();
-    let crowd = nodes > BOXES_MAX && only.is_none();
+    let is_large = nodes > MAX_NODE_BOXES && only.is_none();
     let mut groups = Vec::new();
     if only.is_none() {
-        groups.extend(control_plane(scene));
+        groups.extend(control_plane_group(cx));
     }
-    if crowd {
-        groups.push(zone_summary::group(scene, &zones));
+    if is_large {
+        groups.push(zone_summary::zone_group(cx, &zones));
     } else {
         let named = zones.len() > 1;
-        let wanted = zones.iter().filter(|(zone, _)| only.is_none_or(|only| only == zone.as_str()));
-        groups.extend(wanted.map(|(zone, nodes)| {
+        let selected =
+            zones.iter().filter(|(zone, _)| only.is_none_or(|only| only == zone.as_str()));
+        groups.extend(selected.map(|(zone, nodes)| {
             let title = if named {
-                MapWords::Zone.fill(scene.lang, &[("zone", zone.as_str())])
+                MapWords::Zone.fill(cx.lang, &[("zone", zone.as_str())])
             } else {
-                MapWords::Nodes.text(scene.lang).to_owned()
+                MapWords::Nodes.text(cx.lang).to_owned()
             };
-            zone_group(scene, Text::new(Role::Title, title), nodes)
+            zone_group(cx, Text::new(Role::Title, title), nodes)
         }));
     }
-    groups.extend(waiting(scene).filter(|_| only.is_none()));
+    groups.extend(pending_pod_group(cx).filter(|_| only.is_none()));
     let blocks = if groups.is_empty() {
-        vec![Block::Prose(vec![Text::plain(MapWords::Nothing.text(scene.lang))])]
+        vec![Block::Prose(vec![Text::plain(MapWords::Nothing.text(cx.lang))])]
     } else {
-        vec![Block::Map(Map { groups })]
+        vec![Block::Map(MachineMap { groups })]
     };
-    Page { title: Text::plain(summary(scene)), blocks }
+    Page { title: Text::plain(summary(cx)), blocks }
 }
 
-/// The nodes of a zone; of very many the first, after those that are not ready.
-fn zone_group(scene: &Scene<'_>, mut title: Text, nodes: &[&Node]) -> Group {
-    let mut shown = nodes.to_vec();
-    if nodes.len() > ZONE_MAX {
-        shown.sort_by_cached_key(|node| node_state(node).0 == Role::Good);
-        let (tally, mut pods) = (scene.seen.model.tally(), 0);
-        let fit = shown.iter().take(ZONE_MAX).take_while(|node| {
-            pods += tally.on(&node.metadata.name).iter().map(|alike| alike.pods).sum::<usize>();
-            pods <= ZONE_PODS_MAX
+/// A large zone is truncated, with the nodes that are not ready listed first.
+fn zone_group(cx: &ViewContext<'_>, mut title: Text, nodes: &[&Node]) -> MachineGroup {
+    let mut visible = nodes.to_vec();
+    if nodes.len() > MAX_NODES_PER_ZONE {
+        visible.sort_by_cached_key(|node| node_state(node).0 == Role::Good);
+        let (tally, mut pods) = (cx.seen.model.tally(), 0);
+        let fit = visible.iter().take(MAX_NODES_PER_ZONE).take_while(|node| {
+            pods += tally.on(&node.metadata.name).iter().map(|group| group.pods).sum::<usize>();
+            pods <= MAX_PODS_PER_ZONE
         });
-        shown.truncate(fit.count().max(1));
-        let args = [("count", nodes.len().to_string()), ("shown", shown.len().to_string())];
-        title = title.and(Role::Faint, format!("  {}", MapWords::FirstOf.fill(scene.lang, &args)));
+        visible.truncate(fit.count().max(1));
+        let args = [("count", nodes.len().to_string()), ("shown", visible.len().to_string())];
+        title = title.and(Role::Faint, format!("  {}", MapWords::FirstOf.fill(cx.lang, &args)));
     }
-    Group { title, machines: shown.into_iter().map(|node| node_box(scene, node)).collect() }
+    MachineGroup { title, machines: visible.into_iter().map(|node| node_box(cx, node)).collect() }
 }
 
-fn summary(scene: &Scene<'_>) -> String {
-    let model = &scene.seen.model;
+fn summary(cx: &ViewContext<'_>) -> String {
+    let model = &cx.seen.model;
     let ready = model.of::<Node>().filter(|node| node_state(node).0 == Role::Good).count();
-    let states = all_states(model).into_iter();
+    let states = count_all_pod_states(model).into_iter();
     let running: usize =
         states.filter(|((role, _), _)| *role == Role::Good).map(|(_, count)| count).sum();
     let args = [
@@ -128,15 +128,15 @@ fn summary(scene: &Scene<'_>) -> String {
         ("running", running.to_string()),
         ("pods", model.count(Kind::Pod).to_string()),
     ];
-    MapWords::Summary.fill(scene.lang, &args)
+    MapWords::Summary.fill(cx.lang, &args)
 }
 
-/// The worker nodes by zone; nodes of the control plane stand in its band.
-fn zones<'a>(scene: &Scene<'a>) -> OrderedMap<Str, Vec<&'a Node>> {
+/// Includes only worker nodes. Control plane nodes have their own group.
+fn nodes_by_zone<'a>(cx: &ViewContext<'a>) -> OrderedMap<Str, Vec<&'a Node>> {
     let mut zones: OrderedMap<Str, Vec<&Node>> = OrderedMap::new();
-    for node in scene.seen.model.of::<Node>() {
-        let host = scene.seen.directory.machine(&node.metadata.name);
-        if host.is_some_and(|host| is_control_plane(scene, host)) {
+    for node in cx.seen.model.of::<Node>() {
+        let host = cx.seen.directory.machine(&node.metadata.name);
+        if host.is_some_and(|host| is_control_plane(cx, host)) {
             continue;
         }
         let zone = node
@@ -148,112 +148,109 @@ fn zones<'a>(scene: &Scene<'a>) -> OrderedMap<Str, Vec<&'a Node>> {
         zones.entry(zone).or_default().push(node);
     }
     for nodes in zones.values_mut() {
-        nodes.sort_by_cached_key(|node| in_order(&node.metadata.name));
+        nodes.sort_by_cached_key(|node| natural_sort_key(&node.metadata.name));
     }
     zones
 }
 
-fn is_control_plane(scene: &Scene<'_>, host: &Host) -> bool {
+fn is_control_plane(cx: &ViewContext<'_>, host: &Host) -> bool {
     host.slots.iter().any(|slot| {
-        let seat = scene.seen.directory.role(*slot);
-        seat.is_some_and(process_detail::is_control_plane)
+        let role = cx.seen.directory.role(*slot);
+        role.is_some_and(process_detail::is_control_plane)
     })
 }
 
-fn control_plane(scene: &Scene<'_>) -> Option<Group> {
-    let hosts = scene.seen.directory.machines().iter();
-    let machines: Vec<Machine> = hosts
-        .filter(|host| is_control_plane(scene, host))
-        .map(|host| control_box(scene, host))
+fn control_plane_group(cx: &ViewContext<'_>) -> Option<MachineGroup> {
+    let hosts = cx.seen.directory.machines().iter();
+    let machines: Vec<MachineBox> = hosts
+        .filter(|host| is_control_plane(cx, host))
+        .map(|host| control_plane_box(cx, host))
         .collect();
-    let title = Text::new(Role::Title, MapWords::ControlPlane.text(scene.lang));
-    (!machines.is_empty()).then_some(Group { title, machines })
+    let title = Text::new(Role::Title, MapWords::ControlPlane.text(cx.lang));
+    (!machines.is_empty()).then_some(MachineGroup { title, machines })
 }
 
-fn control_box(scene: &Scene<'_>, host: &Host) -> Machine {
+fn control_plane_box(cx: &ViewContext<'_>, host: &Host) -> MachineBox {
     let mut cells: Vec<Cell> = host
         .slots
         .iter()
-        .filter(|slot| {
-            scene.seen.directory.role(**slot).is_some_and(process_detail::is_control_plane)
-        })
-        .map(|slot| process_detail::cell(scene, *slot))
+        .filter(|slot| cx.seen.directory.role(**slot).is_some_and(process_detail::is_control_plane))
+        .map(|slot| process_detail::process_cell(cx, *slot))
         .collect();
-    cells.extend(pods(scene, &host.name));
+    cells.extend(pod_cells(cx, &host.name));
     let key = ObjectKey::new("", host.name.clone());
-    let node = scene.seen.model.get(Kind::Node, &key).and_then(Node::of);
+    let node = cx.seen.model.get(Kind::Node, &key).and_then(Node::of);
     let title = Text::new(Role::Strong, host.name.as_str());
     match node {
         Some(node) => {
-            let (role, word) = node_state(node);
-            let title = title.and(Role::Plain, " ").and(role, signed(scene, role, word));
-            let notes = notes(scene, node, host);
+            let (role, status) = node_state(node);
+            let title = title.and(Role::Plain, " ").and(role, with_icon(cx, role, status));
+            let notes = node_notes(cx, node, host);
             let target = Some(Target::Object(Kind::Node, key));
-            Machine { target, title, notes, bars: Vec::new(), cells }
+            MachineBox { target, title, notes, bars: Vec::new(), cells }
         }
-        None => Machine {
+        None => MachineBox {
             target: host.slots.first().map(|slot| Target::Process(*slot)),
             title,
-            notes: faults(scene, host),
+            notes: fault_notes(cx, host),
             bars: Vec::new(),
             cells,
         },
     }
 }
 
-/// A sign and its word.
-fn signed(scene: &Scene<'_>, role: Role, word: &str) -> String {
-    Text::state(role, word, scene.ascii).letters()
+fn with_icon(cx: &ViewContext<'_>, role: Role, status: &str) -> String {
+    Text::state(role, status, cx.ascii).letters()
 }
 
-fn node_box(scene: &Scene<'_>, node: &Node) -> Machine {
+fn node_box(cx: &ViewContext<'_>, node: &Node) -> MachineBox {
     let name = &node.metadata.name;
-    let (role, word) = node_state(node);
+    let (role, status) = node_state(node);
     let title = Text::new(Role::Strong, name.as_str())
         .and(Role::Plain, " ")
-        .and(role, signed(scene, role, word));
-    let notes = match scene.seen.directory.machine(name) {
-        Some(host) => notes(scene, node, host),
+        .and(role, with_icon(cx, role, status));
+    let notes = match cx.seen.directory.machine(name) {
+        Some(host) => node_notes(cx, node, host),
         None => Vec::new(),
     };
-    let asked = Alike::asked(scene.seen.model.tally().on(name));
-    Machine {
+    let requested = Alike::asked(cx.seen.model.tally().on(name));
+    MachineBox {
         target: Some(Target::Object(Kind::Node, node.metadata.key())),
         title,
         notes,
-        bars: resource_request_bars::bars(&[node], asked, scene.lang),
-        cells: pods(scene, name),
+        bars: resource_request_bars::resource_bars(&[node], requested, cx.lang),
+        cells: pod_cells(cx, name),
     }
 }
 
-/// Taints, cordon, and what is broken below Kubernetes.
-fn notes(scene: &Scene<'_>, node: &Node, host: &Host) -> Vec<Text> {
-    let mut notes = faults(scene, host);
+/// Taints, cordoning and machine-level faults.
+fn node_notes(cx: &ViewContext<'_>, node: &Node, host: &Host) -> Vec<Text> {
+    let mut notes = fault_notes(cx, host);
     if node.spec.unschedulable {
-        let text = MapWords::Cordoned.text(scene.lang);
-        notes.push(Text::state(Role::Warning, text, scene.ascii));
+        let text = MapWords::Cordoned.text(cx.lang);
+        notes.push(Text::state(Role::Warning, text, cx.ascii));
     }
     let planned = well_known_constants::TAINT_CONTROL_PLANE;
     let cordon = "node.kubernetes.io/unschedulable";
     let taints = node.spec.taints.iter();
     notes.extend(taints.filter(|taint| taint.key != planned && taint.key != cordon).map(|taint| {
         let text = format!("{}:{}", taint.key, taint.effect.name());
-        Text::state(Role::Warning, text, scene.ascii)
+        Text::state(Role::Warning, text, cx.ascii)
     }));
     notes
 }
 
-/// What the reader knows and the cluster may not know yet.
-fn faults(scene: &Scene<'_>, host: &Host) -> Vec<Text> {
-    let sim = scene.run.sim();
-    let directory = &scene.seen.directory;
+/// Actual faults, which Kubernetes may not have detected yet.
+fn fault_notes(cx: &ViewContext<'_>, host: &Host) -> Vec<Text> {
+    let sim = cx.run.sim();
+    let directory = &cx.seen.directory;
     let machine =
         host.slots.iter().find(|slot| matches!(directory.role(**slot), Some(Seat::Runtime(_))));
-    let bad = |text: String| Text::state(Role::Bad, text, scene.ascii);
+    let bad = |text: String| Text::state(Role::Bad, text, cx.ascii);
     match machine.map(|slot| sim.state(*slot)) {
-        Some(ActorState::Crashed) => return vec![bad(MapWords::Off.text(scene.lang).to_owned())],
+        Some(ActorState::Crashed) => return vec![bad(MapWords::Off.text(cx.lang).to_owned())],
         Some(ActorState::Paused) => {
-            return vec![bad(MapWords::Frozen.text(scene.lang).to_owned())];
+            return vec![bad(MapWords::Frozen.text(cx.lang).to_owned())];
         }
         Some(ActorState::Running) | None => {}
     }
@@ -261,49 +258,54 @@ fn faults(scene: &Scene<'_>, host: &Host) -> Vec<Text> {
         .slots
         .iter()
         .filter(|slot| matches!(directory.role(**slot), Some(Seat::Kubelet(_) | Seat::Proxy(_))));
-    let told = processes.filter_map(|slot| {
+    let notes = processes.filter_map(|slot| {
         let key = match sim.state(*slot) {
             ActorState::Running => return None,
             ActorState::Paused => MapWords::ProcessPaused,
             ActorState::Crashed => MapWords::ProcessDown,
         };
-        Some(bad(key.fill(scene.lang, &[("process", directory.name(*slot))])))
+        Some(bad(key.fill(cx.lang, &[("process", directory.name(*slot))])))
     });
-    told.collect()
+    notes.collect()
 }
 
-fn pods(scene: &Scene<'_>, node: &Str) -> Vec<Cell> {
-    scene.seen.model.pods_on(node).map(|pod| pod_cell(scene, pod)).collect()
+fn pod_cells(cx: &ViewContext<'_>, node: &Str) -> Vec<Cell> {
+    cx.seen.model.pods_on(node).map(|pod| pod_cell(cx, pod)).collect()
 }
 
-fn pod_cell(scene: &Scene<'_>, pod: &Pod) -> Cell {
-    let (role, word) = pod_state(pod, &scene.seen.model);
+fn pod_cell(cx: &ViewContext<'_>, pod: &Pod) -> Cell {
+    let (role, status) = pod_state(pod, &cx.seen.model);
     let key = pod.metadata.key();
-    Cell { name: shown(&key), target: Some(Target::Object(Kind::Pod, key)), role, word }
+    Cell {
+        name: display_key(&key),
+        target: Some(Target::Object(Kind::Pod, key)),
+        role,
+        word: status,
+    }
 }
 
-/// Pods that wait for a node; many are counted.
-fn waiting(scene: &Scene<'_>) -> Option<Group> {
-    let all = scene.seen.model.tally().on("");
-    let count: usize = all.iter().map(|alike| alike.pods).sum();
+/// Shows only counts if there are many pending pods.
+fn pending_pod_group(cx: &ViewContext<'_>) -> Option<MachineGroup> {
+    let groups = cx.seen.model.tally().on("");
+    let count: usize = groups.iter().map(|group| group.pods).sum();
     if count == 0 {
         return None;
     }
     let args = [("count", count.to_string())];
-    let cells = if count > 4 * BOXES_MAX {
-        let mut states = States::new();
-        count_states(&mut states, "", all, false);
-        zone_summary::cells(&states)
+    let cells = if count > 4 * MAX_NODE_BOXES {
+        let mut states = StateCounts::new();
+        count_states(&mut states, "", groups, false);
+        zone_summary::pod_state_cells(&states)
     } else {
-        pods(scene, &Str::default())
+        pod_cells(cx, &Str::default())
     };
-    let machine = Machine {
+    let machine = MachineBox {
         target: None,
-        title: Text::plain(MapWords::WithoutNode.fill(scene.lang, &args)),
+        title: Text::plain(MapWords::WithoutNode.fill(cx.lang, &args)),
         notes: Vec::new(),
         bars: Vec::new(),
         cells,
     };
-    let title = Text::new(Role::Title, MapWords::Waiting.text(scene.lang));
-    Some(Group { title, machines: vec![machine] })
+    let title = Text::new(Role::Title, MapWords::Waiting.text(cx.lang));
+    Some(MachineGroup { title, machines: vec![machine] })
 }

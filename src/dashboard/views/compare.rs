@@ -2,105 +2,110 @@
 //! their causes.
 
 use crate::api::Time;
-use crate::dashboard::page_model::{Block, Page, Role, Row, Table, Target, Text, Tier};
-use crate::dashboard::view_context::Scene;
+use crate::dashboard::page_model::{Block, Page, PageRow, Role, SizeTier, Table, Target, Text};
+use crate::dashboard::view_context::ViewContext;
 use crate::lab::{FieldDifference as Difference, ObjectDifference};
 use crate::narration::fact_sentence;
 use crate::narration::number_format;
 use crate::texts::Key as _;
 use crate::texts::dashboard::views::compare::CompareWords as W;
 
-use super::shared_helpers::{column, first_said};
+use super::shared_helpers::{column, fact_summary};
 
 /// The page of `differences` between the side called `left` and the one called `right`.
 ///
-/// The scene is the right side's: the reasons are facts that it has seen.
+/// `cx` belongs to the right side, and the causes come from its facts.
 #[must_use]
 pub fn compare_page(
-    scene: &Scene<'_>,
+    cx: &ViewContext<'_>,
     (left, right): (&str, &str),
     differences: &[ObjectDifference],
 ) -> Page {
-    let shown: Vec<&ObjectDifference> = differences.iter().filter(|it| fits(scene, it)).collect();
+    let visible: Vec<&ObjectDifference> =
+        differences.iter().filter(|diff| matches_filter(cx, diff)).collect();
     let args = [
         ("left", left.to_owned()),
         ("right", right.to_owned()),
-        ("count", number_format::count(scene.lang, shown.len() as u64)),
+        ("count", number_format::count(cx.lang, visible.len() as u64)),
     ];
-    let title = Text::plain(W::Between.fill(scene.lang, &args));
-    let of = |wanted: fn(&Difference) -> bool| -> Vec<&ObjectDifference> {
-        shown.iter().copied().filter(|it| wanted(&it.difference)).collect()
+    let title = Text::plain(W::Between.fill(cx.lang, &args));
+    let select = |predicate: fn(&Difference) -> bool| -> Vec<&ObjectDifference> {
+        visible.iter().copied().filter(|diff| predicate(&diff.difference)).collect()
     };
     let mut blocks = Vec::new();
-    let added = of(|what| matches!(what, Difference::Added));
-    let removed = of(|what| matches!(what, Difference::Removed));
-    let changed = of(|what| matches!(what, Difference::Changed(_)));
-    blocks.extend(names(scene, W::Added, Role::Added, &added));
-    blocks.extend(names(scene, W::Removed, Role::Removed, &removed));
-    blocks.extend(fields(scene, &changed));
+    let added = select(|change| matches!(change, Difference::Added));
+    let removed = select(|change| matches!(change, Difference::Removed));
+    let changed = select(|change| matches!(change, Difference::Changed(_)));
+    blocks.extend(added_or_removed_section(cx, W::Added, Role::Added, &added));
+    blocks.extend(added_or_removed_section(cx, W::Removed, Role::Removed, &removed));
+    blocks.extend(changed_section(cx, &changed));
     if blocks.is_empty() {
-        blocks.push(Block::Prose(vec![Text::plain(W::Same.text(scene.lang))]));
+        blocks.push(Block::Prose(vec![Text::plain(W::Same.text(cx.lang))]));
     }
     Page { title, blocks }
 }
 
-/// Whether the filter lets an object through: by its name, or by a field that differs.
-fn fits(scene: &Scene<'_>, it: &ObjectDifference) -> bool {
-    let mut letters = fact_sentence::object(it.kind, &it.key);
-    if let Difference::Changed(fields) = &it.difference {
+/// Matches the object's name and its changed fields.
+fn matches_filter(cx: &ViewContext<'_>, diff: &ObjectDifference) -> bool {
+    let mut text = fact_sentence::object(diff.kind, &diff.key);
+    if let Difference::Changed(fields) = &diff.difference {
         for (path, old, new) in fields {
-            letters.push_str(&format!(" {path} {old} {new}"));
+            text.push_str(&format!(" {path} {old} {new}"));
         }
     }
-    scene.filter.lets_through(&letters)
+    cx.filter.lets_through(&text)
 }
 
-fn heading(scene: &Scene<'_>, key: W) -> Block {
-    Block::Heading(Text::new(Role::Title, key.text(scene.lang)))
+fn heading(cx: &ViewContext<'_>, key: W) -> Block {
+    Block::Heading(Text::new(Role::Title, key.text(cx.lang)))
 }
 
-/// Objects that are on one side only.
-fn names(scene: &Scene<'_>, key: W, role: Role, which: &[&ObjectDifference]) -> Vec<Block> {
-    if which.is_empty() {
+/// Lists the objects that exist on only one side.
+fn added_or_removed_section(
+    cx: &ViewContext<'_>,
+    key: W,
+    role: Role,
+    diffs: &[&ObjectDifference],
+) -> Vec<Block> {
+    if diffs.is_empty() {
         return Vec::new();
     }
     let columns = vec![
-        column(W::Object.text(scene.lang), Tier::Small, 20, 1),
-        column(W::Because.text(scene.lang), Tier::Normal, 20, 1),
+        column(W::Object.text(cx.lang), SizeTier::Small, 20, 1),
+        column(W::Because.text(cx.lang), SizeTier::Normal, 20, 1),
     ];
-    let rows = which.iter().map(|it| Row {
-        target: Some(Target::Object(it.kind, it.key.clone())),
+    let rows = diffs.iter().map(|diff| PageRow {
+        target: Some(Target::Object(diff.kind, diff.key.clone())),
         cells: vec![
-            Text::state(role, fact_sentence::object(it.kind, &it.key), scene.ascii),
-            because(scene, it),
+            Text::state(role, fact_sentence::object(diff.kind, &diff.key), cx.ascii),
+            describe_cause(cx, diff),
         ],
         now: false,
     });
     let table = Table { columns, rows: rows.collect(), empty: String::new() };
-    vec![heading(scene, key), Block::Table(table)]
+    vec![heading(cx, key), Block::Table(table)]
 }
 
-/// Objects that are on both sides: each with its reason on one line, which has the whole width, and
-/// below it a row for each field that differs.
-fn fields(scene: &Scene<'_>, which: &[&ObjectDifference]) -> Vec<Block> {
-    if which.is_empty() {
+/// Lists each changed object with its cause, followed by a row for each changed field.
+fn changed_section(cx: &ViewContext<'_>, diffs: &[&ObjectDifference]) -> Vec<Block> {
+    if diffs.is_empty() {
         return Vec::new();
     }
-    let mut blocks = vec![heading(scene, W::Changed)];
-    for it in which {
-        let Difference::Changed(fields) = &it.difference else { continue };
-        blocks.push(changed(scene, it));
+    let mut blocks = vec![heading(cx, W::Changed)];
+    for diff in diffs {
+        let Difference::Changed(fields) = &diff.difference else { continue };
+        blocks.push(changed_object_row(cx, diff));
         let columns = vec![
-            column(&format!("  {}", W::Field.text(scene.lang)), Tier::Small, 20, 0),
-            column(W::Old.text(scene.lang), Tier::Small, 8, 1),
-            column(W::New.text(scene.lang), Tier::Small, 8, 1),
+            column(&format!("  {}", W::Field.text(cx.lang)), SizeTier::Small, 20, 0),
+            column(W::Old.text(cx.lang), SizeTier::Small, 8, 1),
+            column(W::New.text(cx.lang), SizeTier::Small, 8, 1),
         ];
-        let rows = fields.iter().map(|(path, old, new)| Row {
-            target: Some(Target::Object(it.kind, it.key.clone())),
+        let rows = fields.iter().map(|(path, old, new)| PageRow {
+            target: Some(Target::Object(diff.kind, diff.key.clone())),
             cells: vec![
                 Text::plain(format!("  {path}")),
-                Text::new(Role::Removed, value(scene, old)),
-                Text::new(Role::Added, value(scene, new)),
+                Text::new(Role::Removed, format_value(cx, old)),
+                Text::new(Role::Added, format_value(cx, new)),
             ],
             now: false,
         });
@@ -109,31 +114,31 @@ fn fields(scene: &Scene<'_>, which: &[&ObjectDifference]) -> Vec<Block> {
     blocks
 }
 
-/// The line of an object that changed. It needs no head: a name and a reason speak for themselves.
-fn changed(scene: &Scene<'_>, it: &ObjectDifference) -> Block {
-    let name = fact_sentence::object(it.kind, &it.key);
-    let row = Row {
-        target: Some(Target::Object(it.kind, it.key.clone())),
-        cells: vec![Text::state(Role::Changed, name, scene.ascii), because(scene, it)],
+/// A one-row table without a header.
+fn changed_object_row(cx: &ViewContext<'_>, diff: &ObjectDifference) -> Block {
+    let name = fact_sentence::object(diff.kind, &diff.key);
+    let row = PageRow {
+        target: Some(Target::Object(diff.kind, diff.key.clone())),
+        cells: vec![Text::state(Role::Changed, name, cx.ascii), describe_cause(cx, diff)],
         now: false,
     };
-    let columns = vec![column("", Tier::Small, 20, 1), column("", Tier::Small, 30, 1)];
+    let columns = vec![column("", SizeTier::Small, 20, 1), column("", SizeTier::Small, 30, 1)];
     Block::Table(Table { columns, rows: vec![row], empty: String::new() })
 }
 
-/// A value; what is a timestamp is told as virtual time, as everything else is.
-fn value(scene: &Scene<'_>, text: &str) -> String {
-    Time::parse(text)
-        .map_or_else(|| text.to_owned(), |time| number_format::moment(scene.lang, time.0))
+/// Shows timestamps as simulated time, like the rest of the dashboard.
+fn format_value(cx: &ViewContext<'_>, text: &str) -> String {
+    Time::parse(text).map_or_else(|| text.to_owned(), |time| number_format::moment(cx.lang, time.0))
 }
 
-/// The newest fact about the object: when, and what.
-fn because(scene: &Scene<'_>, it: &ObjectDifference) -> Text {
-    let facts = &scene.seen.facts;
-    let fact = it.why.and_then(|id| facts.get(id)).filter(|fact| fact.is_about(it.kind, &it.key));
+/// The time and description of the latest fact about the object.
+fn describe_cause(cx: &ViewContext<'_>, diff: &ObjectDifference) -> Text {
+    let facts = &cx.seen.facts;
+    let fact =
+        diff.why.and_then(|id| facts.get(id)).filter(|fact| fact.is_about(diff.kind, &diff.key));
     let Some(fact) = fact else { return Text::default() };
-    let at = format!("{} ", number_format::moment(scene.lang, fact.at));
+    let at = format!("{} ", number_format::moment(cx.lang, fact.at));
     let mut text = Text::new(Role::Faint, at);
-    text.0.extend(first_said(fact, scene).0);
+    text.0.extend(fact_summary(fact, cx).0);
     text
 }

@@ -1,9 +1,11 @@
 //! The event log view (Olay): facts up to the cursor, newest last, and the detail page of a fact.
 
-use crate::dashboard::notable_facts::{is_unchanged, matters};
-use crate::dashboard::page_model::{Block, Link, Page, Role, Row, Table, Target, Text, Tier};
+use crate::dashboard::notable_facts::{is_notable, is_unchanged};
+use crate::dashboard::page_model::{
+    Block, ChainLink, Page, PageRow, Role, SizeTier, Table, Target, Text,
+};
 use crate::dashboard::picture::Headline;
-use crate::dashboard::view_context::Scene;
+use crate::dashboard::view_context::ViewContext;
 use crate::kernel::{SimTime, Slot};
 use crate::narration::fact_sentence;
 use crate::narration::number_format;
@@ -16,124 +18,125 @@ use crate::wire::Note;
 use crate::wire::observer_notes::RequestNote;
 
 use super::View;
-use super::format_fact_fields::fields;
-use super::shared_helpers::{age, column, first_said, process_name, said, told};
-use super::system_objects::{folded_row, is_system};
+use super::format_fact_fields::format_fields;
+use super::shared_helpers::{
+    column, fact_fields, fact_summary, fact_text, format_age, process_name,
+};
+use super::system_objects::{collapsed_row, is_system};
 use super::why;
 
-/// The most rows; who wants older ones goes back in time.
-const ROWS_MAX: usize = 500;
-/// The most lines that are read only to be folded away.
-const FOLDED_MAX: usize = 2_000;
-/// The most ways of losing a request that are counted side by side.
-const WAYS_MAX: usize = 12;
+/// To see older rows, the user rewinds.
+const MAX_ROWS: usize = 500;
+/// Limits how many collapsed lines are scanned.
+const MAX_COLLAPSED_LINES: usize = 2_000;
+const MAX_LOSS_GROUPS: usize = 12;
 
 pub(super) const VIEW: View =
-    View::new("events", Some('3'), (words::NAME, words::HINT), page).headed(headline);
+    View::new("events", Some('3'), (words::NAME, words::HINT), page).with_headline(headline);
 
-/// The last thing that the map would tell.
-fn headline(scene: &Scene<'_>) -> Headline {
-    let Some(last) = super::map::recent_events::last(scene, 1).pop() else {
-        return super::headline::new(Frame::Quiet.text(scene.lang), "");
+/// Reports the latest event in the map's log.
+fn headline(cx: &ViewContext<'_>) -> Headline {
+    let Some(last) = super::map::recent_events::latest_entries(cx, 1).pop() else {
+        return super::headline::new(Frame::Quiet.text(cx.lang), "");
     };
-    let fact = if let Target::Fact(id) = last.target { scene.seen.facts.get(id) } else { None };
+    let fact = if let Target::Fact(id) = last.target { cx.seen.facts.get(id) } else { None };
     let ago =
-        |fact: &Fact| Frame::LatestAgo.fill(scene.lang, &[("age", age(Some(fact.at), scene))]);
-    let says = Frame::Latest.fill(scene.lang, &[("what", last.text)]);
-    super::headline::new(says, fact.map(ago).unwrap_or_default())
+        |fact: &Fact| Frame::LatestAgo.fill(cx.lang, &[("age", format_age(Some(fact.at), cx))]);
+    let summary = Frame::Latest.fill(cx.lang, &[("what", last.text)]);
+    super::headline::new(summary, fact.map(ago).unwrap_or_default())
 }
 
-fn page(scene: &Scene<'_>) -> Page {
-    let facts = &scene.seen.facts;
-    let word = |key: LogWords| key.text(scene.lang);
-    let mut rows: Vec<Row> = Vec::new();
-    let (folds, mut system) = (scene.filter.is_empty() && scene.inside.is_none(), 0);
-    let mut streak: Vec<Losses<'_>> = Vec::new();
+fn page(cx: &ViewContext<'_>) -> Page {
+    let facts = &cx.seen.facts;
+    let label = |key: LogWords| key.text(cx.lang);
+    let mut rows: Vec<PageRow> = Vec::new();
+    let (collapses, mut system) = (cx.filter.is_empty() && cx.inside.is_none(), 0);
+    let mut streak: Vec<LossGroup<'_>> = Vec::new();
     let mut next = u32::try_from(facts.len()).unwrap_or(u32::MAX);
     while let Some(number) = next.checked_sub(1) {
         next = number;
         let id = FactId(number);
-        if let Some(fact) = facts.get(id).filter(|fact| !scene.hides(fact)) {
-            if scene.filter.is_empty() && count_loss(&mut streak, (id, fact)) {
+        if let Some(fact) = facts.get(id).filter(|fact| !cx.hides(fact)) {
+            if cx.filter.is_empty() && count_loss(&mut streak, (id, fact)) {
                 continue;
             }
-            let own = rows_of(scene, id, fact);
-            if folds && is_routine_of_system(scene, fact) {
-                system += own.len();
+            let new_rows = fact_rows(cx, id, fact);
+            if collapses && is_routine_system_fact(cx, fact) {
+                system += new_rows.len();
                 continue;
             }
-            if !own.is_empty() {
-                rows.extend(folded(scene, &mut streak));
+            if !new_rows.is_empty() {
+                rows.extend(drain_loss_rows(cx, &mut streak));
             }
-            rows.extend(own.into_iter().rev());
+            rows.extend(new_rows.into_iter().rev());
         }
-        if rows.len() >= ROWS_MAX || system >= FOLDED_MAX {
+        if rows.len() >= MAX_ROWS || system >= MAX_COLLAPSED_LINES {
             break;
         }
     }
-    rows.extend(folded(scene, &mut streak));
+    rows.extend(drain_loss_rows(cx, &mut streak));
     rows.reverse();
     if let Some(newest) = rows.last_mut() {
         newest.now = true;
     }
-    let empty = if scene.filter.is_empty() {
-        word(LogWords::Empty).to_owned()
+    let empty = if cx.filter.is_empty() {
+        label(LogWords::Empty).to_owned()
     } else {
-        LogWords::NothingFits.fill(scene.lang, &[("filter", scene.filter.text.as_str())])
+        LogWords::NothingFits.fill(cx.lang, &[("filter", cx.filter.text.as_str())])
     };
     let columns = vec![
-        column(word(LogWords::Time), Tier::Small, 10, 0),
-        column(word(LogWords::What), Tier::Small, 30, 1),
+        column(label(LogWords::Time), SizeTier::Small, 10, 0),
+        column(label(LogWords::What), SizeTier::Small, 30, 1),
     ];
     let mut blocks = vec![Block::Table(Table { columns, rows, empty })];
-    let count = number_format::count(scene.lang, system as u64);
-    let text = Folded::Lines.fill(scene.lang, &[("count", count)]);
-    blocks.extend((system > 0).then(|| folded_row("log", text)));
+    let count = number_format::count(cx.lang, system as u64);
+    let text = Folded::Lines.fill(cx.lang, &[("count", count)]);
+    blocks.extend((system > 0).then(|| collapsed_row("log", text)));
     Page { title: Text::default(), blocks }
 }
 
-/// Whether a fact is about an object of the system, and tells of no trouble.
-fn is_routine_of_system(scene: &Scene<'_>, fact: &Fact) -> bool {
-    let told = told(fact, scene);
-    let about = told.first().and_then(|one| one.object.as_ref());
-    about.is_some_and(|(_, key)| is_system(key)) && !matters(&told)
+/// Whether a fact is about a system object and is not notable.
+fn is_routine_system_fact(cx: &ViewContext<'_>, fact: &Fact) -> bool {
+    let entries = fact_fields(fact, cx);
+    let object = entries.first().and_then(|entry| entry.object.as_ref());
+    object.is_some_and(|(_, key)| is_system(key)) && !is_notable(&entries)
 }
 
-/// Requests of one client that were lost in the same way, while nothing else happened.
-struct Losses<'f> {
+/// Consecutive requests of one client that were lost for the same reason.
+struct LossGroup<'f> {
     first: (FactId, &'f Fact),
-    like: &'f RequestNote,
+    request: &'f RequestNote,
     count: u64,
     last: SimTime,
 }
 
-/// Counts a fact, older than those before, if it is a lost request.
-fn count_loss<'f>(streak: &mut Vec<Losses<'f>>, first: (FactId, &'f Fact)) -> bool {
-    let What::Noted(Note::Request(like)) = &first.1.what else { return false };
-    let way = |own: &'f RequestNote| (own.lost, &own.client, &own.beyond, &own.pod);
-    let is_new = !streak.iter().any(|own| way(own.like) == way(like));
-    if like.lost.is_none() || is_new && streak.len() == WAYS_MAX {
+/// Adds the fact to `streak` if it is a lost request. Facts are passed newest first.
+fn count_loss<'f>(streak: &mut Vec<LossGroup<'f>>, first: (FactId, &'f Fact)) -> bool {
+    let What::Noted(Note::Request(request)) = &first.1.what else { return false };
+    let group_key = |note: &'f RequestNote| (note.lost, &note.client, &note.beyond, &note.pod);
+    let is_new = !streak.iter().any(|group| group_key(group.request) == group_key(request));
+    if request.lost.is_none() || is_new && streak.len() == MAX_LOSS_GROUPS {
         return false;
     }
-    match streak.iter_mut().find(|own| way(own.like) == way(like)) {
-        Some(known) => (known.first, known.count) = (first, known.count + 1),
-        None => streak.push(Losses { first, like, count: 1, last: first.1.at }),
+    match streak.iter_mut().find(|group| group_key(group.request) == group_key(request)) {
+        Some(group) => (group.first, group.count) = (first, group.count + 1),
+        None => streak.push(LossGroup { first, request, count: 1, last: first.1.at }),
     }
     true
 }
 
-/// One line for each way in which requests were lost, the newest first; it leads to the first of them.
-fn folded(scene: &Scene<'_>, streak: &mut Vec<Losses<'_>>) -> Vec<Row> {
-    streak.sort_by_key(|own| std::cmp::Reverse(own.first.0));
-    let line = |Losses { first: (id, fact), count, last, .. }| {
-        let mut row = rows_of(scene, id, fact).into_iter().next()?;
+/// Returns one row per group, newest first, linked to the group's first loss.
+fn drain_loss_rows(cx: &ViewContext<'_>, streak: &mut Vec<LossGroup<'_>>) -> Vec<PageRow> {
+    streak.sort_by_key(|group| std::cmp::Reverse(group.first.0));
+    let line = |LossGroup { first: (id, fact), count, last, .. }| {
+        let mut row = fact_rows(cx, id, fact).into_iter().next()?;
         if let Some(text) = row.cells.pop_if(|_| count > 1) {
             let args = [
-                ("count", number_format::count(scene.lang, count)),
-                ("last", number_format::moment(scene.lang, last)),
+                ("count", number_format::count(cx.lang, count)),
+                ("last", number_format::moment(cx.lang, last)),
             ];
             row.cells.push(
-                text.and(Role::Strong, format!("  {}", LogWords::Times.fill(scene.lang, &args))),
+                text.and(Role::Strong, format!("  {}", LogWords::Times.fill(cx.lang, &args))),
             );
         }
         Some(row)
@@ -141,70 +144,70 @@ fn folded(scene: &Scene<'_>, streak: &mut Vec<Losses<'_>>) -> Vec<Row> {
     streak.drain(..).filter_map(line).collect()
 }
 
-/// The lines of a fact that the filter lets through.
-fn rows_of(scene: &Scene<'_>, id: FactId, fact: &Fact) -> Vec<Row> {
-    let told = told(fact, scene);
-    let lines = told.iter().filter(|told| !is_unchanged(told)).filter_map(|told| {
-        let text = said(told, scene);
-        let object = told
+/// The rows of a fact that match the filter.
+fn fact_rows(cx: &ViewContext<'_>, id: FactId, fact: &Fact) -> Vec<PageRow> {
+    let entries = fact_fields(fact, cx);
+    let lines = entries.iter().filter(|entry| !is_unchanged(entry)).filter_map(|entry| {
+        let text = fact_text(entry, cx);
+        let object = entry
             .object
             .as_ref()
             .map(|(kind, key)| fact_sentence::object(*kind, key))
             .unwrap_or_default();
-        let letters = format!("{} {object} {}", text.letters(), told.what);
-        scene.filter.lets_through(&letters).then(|| Row {
+        let line = format!("{} {object} {}", text.letters(), entry.what);
+        cx.filter.lets_through(&line).then(|| PageRow {
             target: Some(Target::Fact(id)),
-            cells: vec![Text::new(Role::Faint, number_format::moment(scene.lang, fact.at)), text],
+            cells: vec![Text::new(Role::Faint, number_format::moment(cx.lang, fact.at)), text],
             now: false,
         })
     });
     lines.collect()
 }
 
-/// One fact: what it says in full, its causes and what came of it.
-pub(super) fn one(scene: &Scene<'_>, id: FactId) -> Page {
-    let facts = &scene.seen.facts;
-    let word = |key: LogWords| key.text(scene.lang);
+/// Shows a fact's fields, causes and consequences.
+pub(super) fn fact_detail_page(cx: &ViewContext<'_>, id: FactId) -> Page {
+    let facts = &cx.seen.facts;
+    let label = |key: LogWords| key.text(cx.lang);
     let Some(fact) = facts.get(id) else {
-        let text = Text::state(Role::Unknown, word(LogWords::Unknown), scene.ascii);
+        let text = Text::state(Role::Unknown, label(LogWords::Unknown), cx.ascii);
         return Page { title: Text::default(), blocks: vec![Block::Prose(vec![text])] };
     };
-    let told = told(fact, scene);
-    let name = process_name(scene, fact.actor);
-    let actor = if fact.actor == Slot::OUTSIDE { word(LogWords::Outside) } else { name.as_str() };
+    let entries = fact_fields(fact, cx);
+    let name = process_name(cx, fact.actor);
+    let actor = if fact.actor == Slot::OUTSIDE { label(LogWords::Outside) } else { name.as_str() };
     let mut pairs = vec![
-        (word(LogWords::At).to_owned(), Text::plain(number_format::moment(scene.lang, fact.at))),
-        (word(LogWords::Actor).to_owned(), Text::plain(actor)),
-        (word(LogWords::Event).to_owned(), Text::plain(fact.event.0.to_string())),
+        (label(LogWords::At).to_owned(), Text::plain(number_format::moment(cx.lang, fact.at))),
+        (label(LogWords::Actor).to_owned(), Text::plain(actor)),
+        (label(LogWords::Event).to_owned(), Text::plain(fact.event.0.to_string())),
     ];
-    for (kind, key) in told.iter().filter_map(|told| told.object.as_ref()).take(1) {
+    for (kind, key) in entries.iter().filter_map(|entry| entry.object.as_ref()).take(1) {
         let name = fact_sentence::object(*kind, key);
-        pairs.push((word(LogWords::About).to_owned(), Text::plain(name)));
+        pairs.push((label(LogWords::About).to_owned(), Text::plain(name)));
     }
-    for told in &told {
-        let fields = fields(told, scene.lang).into_iter();
+    for entry in &entries {
+        let fields = format_fields(entry, cx.lang).into_iter();
         pairs.extend(fields.map(|(name, value)| (name, Text::plain(value))));
     }
-    let sentences = told.iter().map(|told| said(told, scene)).collect();
-    let heading = |key: LogWords| Block::Heading(Text::new(Role::Title, word(key)));
+    let sentences = entries.iter().map(|entry| fact_text(entry, cx)).collect();
+    let heading = |key: LogWords| Block::Heading(Text::new(Role::Title, label(key)));
     let mut blocks = vec![Block::Prose(sentences), Block::Pairs(pairs)];
     blocks.push(heading(LogWords::Causes));
-    blocks.push(why::of_fact(scene, id));
+    blocks.push(why::fact_cause_chain(cx, id));
     blocks.push(heading(LogWords::Consequences));
-    let links: Vec<Link> = facts
+    let links: Vec<ChainLink> = facts
         .consequences(id)
         .filter_map(|next| facts.get(next).map(|fact| (next, fact)))
-        .map(|(next, fact)| Link {
+        .map(|(next, fact)| ChainLink {
             target: Some(Target::Fact(next)),
             depth: 0,
-            at: number_format::moment(scene.lang, fact.at),
-            text: first_said(fact, scene),
+            at: number_format::moment(cx.lang, fact.at),
+            text: fact_summary(fact, cx),
         })
         .collect();
     blocks.push(if links.is_empty() {
-        Block::Prose(vec![Text::new(Role::Faint, word(LogWords::NoConsequences))])
+        Block::Prose(vec![Text::new(Role::Faint, label(LogWords::NoConsequences))])
     } else {
         Block::Chain(links)
     });
-    Page { title: Text::plain(number_format::moment(scene.lang, fact.at)), blocks }
+    Page { title: Text::plain(number_format::moment(cx.lang, fact.at)), blocks }
 }

@@ -6,8 +6,7 @@ use crate::texts::Key as _;
 use crate::texts::Lang;
 use crate::texts::dashboard::views::fact_fields::FieldWords as F;
 
-/// The words of the names.
-const NAMES: &[(&str, F)] = &[
+const FIELD_LABELS: &[(&str, F)] = &[
     ("answer", F::Answer),
     ("available", F::Available),
     ("client", F::Client),
@@ -49,8 +48,8 @@ const NAMES: &[(&str, F)] = &[
     ("wanted", F::Wanted),
 ];
 
-/// The values that are words of ours, not of Kubernetes.
-const VALUES: &[(&str, &str, F)] = &[
+/// Prova's own values, which are translated, unlike Kubernetes terms.
+const VALUE_LABELS: &[(&str, &str, F)] = &[
     ("cordoned", "true", F::Yes),
     ("cordoned", "false", F::No),
     ("leads", "true", F::Yes),
@@ -63,26 +62,28 @@ const VALUES: &[(&str, &str, F)] = &[
     ("role", "pre-candidate", F::RaftPreCandidate),
 ];
 
-/// Everything that a fact names, with its value; what is empty is left out.
-pub(super) fn fields(told: &FactFields, lang: Lang) -> Vec<(String, String)> {
-    let there = told.fields.iter().filter(|(_, value)| !value.is_empty());
-    there.map(|(name, value)| (name_of(name, lang), value_of(told, name, value, lang))).collect()
+/// Returns the label and value of each nonempty field.
+pub(super) fn format_fields(fact: &FactFields, lang: Lang) -> Vec<(String, String)> {
+    let present = fact.fields.iter().filter(|(_, value)| !value.is_empty());
+    present
+        .map(|(name, value)| (field_label(name, lang), format_field_value(fact, name, value, lang)))
+        .collect()
 }
 
-fn name_of(name: &str, lang: Lang) -> String {
-    let known = NAMES.iter().find(|(known, _)| *known == name);
-    known.map_or_else(|| name.to_owned(), |(_, word)| word.text(lang).to_owned())
+fn field_label(name: &str, lang: Lang) -> String {
+    let entry = FIELD_LABELS.iter().find(|(key, _)| *key == name);
+    entry.map_or_else(|| name.to_owned(), |(_, label)| label.text(lang).to_owned())
 }
 
-fn value_of(told: &FactFields, name: &str, value: &str, lang: Lang) -> String {
-    if told.what == "request.lost" && name == "reason" {
+fn format_field_value(fact: &FactFields, name: &str, value: &str, lang: Lang) -> String {
+    if fact.what == "request.lost" && name == "reason" {
         return fact_sentence::lost_words(value, lang).to_owned();
     }
-    if told.what == "fault" && name == "target" {
+    if fact.what == "fault" && name == "target" {
         return fact_sentence::target_words(value, lang);
     }
-    let known = VALUES.iter().find(|(of, known, _)| *of == name && *known == value);
-    known.map_or_else(|| value.to_owned(), |(.., word)| word.text(lang).to_owned())
+    let entry = VALUE_LABELS.iter().find(|(field, entry, _)| *field == name && *entry == value);
+    entry.map_or_else(|| value.to_owned(), |(.., label)| label.text(lang).to_owned())
 }
 
 #[cfg(test)]
@@ -90,11 +91,11 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_lost_request_is_told_in_the_readers_words() {
+    fn lost_request_fields_are_translated() {
         let fields = vec![("client", "c".to_owned()), ("reason", "timed-out".to_owned())];
-        let told = FactFields { what: "request.lost", object: None, fields };
-        let said = super::fields(&told, Lang::Tr);
-        let want = [("istemci", "c"), ("neden", "zaman aşımı")];
-        assert!(said.iter().map(|(a, b)| (a.as_str(), b.as_str())).eq(want), "{said:?}");
+        let fact = FactFields { what: "request.lost", object: None, fields };
+        let actual = super::format_fields(&fact, Lang::Tr);
+        let expected = [("istemci", "c"), ("neden", "zaman aşımı")];
+        assert!(actual.iter().map(|(a, b)| (a.as_str(), b.as_str())).eq(expected), "{actual:?}");
     }
 }

@@ -1,10 +1,12 @@
-//! The messages view (İleti): the story of one object or, on request, the latest messages as a
-//! space-time diagram with one lane per process; and the detail page of a message.
+//! The messages view (İleti): the history of one object, a space-time diagram of the latest messages with one
+//! lane per process, and the detail page of a message.
 
-use crate::dashboard::page_model::{Arrow, Block, Lanes, Link, Page, Role, Row, Table, Target};
-use crate::dashboard::page_model::{Text, Tier};
+use crate::dashboard::page_model::{
+    Block, ChainLink, LaneArrow, Lanes, Page, PageRow, Role, Table, Target,
+};
+use crate::dashboard::page_model::{SizeTier, Text};
 use crate::dashboard::picture::Headline;
-use crate::dashboard::view_context::Scene;
+use crate::dashboard::view_context::ViewContext;
 use crate::kernel::{EventId, LostWhy, OrderedMap, OrderedSet, SimTime, Slot};
 use crate::narration::fact_sentence;
 use crate::narration::number_format;
@@ -16,134 +18,131 @@ use crate::texts::dashboard::views::object_story::Story;
 
 use super::View;
 use super::object_story;
-use super::shared_helpers::{column, numbers, process_name};
+use super::shared_helpers::{column, numeric_column, process_name};
 use super::why;
 
-/// The messages of a picture.
-const SHOWN_MAX: usize = 60;
-/// What a lost message counts when the busiest lanes are looked for: it is what one wants to see.
+/// The maximum number of messages in the diagram.
+const MESSAGES_MAX: usize = 60;
+/// The weight of a lost message when ranking lanes. Losses are the most interesting messages.
 const LOST_WEIGHT: usize = 3;
-/// The steps of a message's causes that its page tells.
 const CAUSES_MAX: usize = 10;
-/// The consequences that a message's page tells.
 const CONSEQUENCES_MAX: usize = 40;
 
 pub(super) const VIEW: View = View::new("messages", Some('4'), (words::NAME, words::HINT), page)
-    .lighting_the_choice()
-    .with_list(object_story::EVERYTHING)
-    .headed(headline);
+    .with_selection_highlight()
+    .with_list(object_story::ALL_MESSAGES_PAGE)
+    .with_headline(headline);
 
-/// Whether one object's story is told. Whoever filters or picks a single message wants them all.
-fn tells_story(scene: &Scene<'_>) -> bool {
-    let picks = matches!(scene.chosen, Some(Target::Message(_)));
-    scene.inside.is_none() && scene.filter.is_empty() && !picks
+/// Whether to show one object's history. Filtering or selecting a message switches to all messages.
+fn shows_object_history(cx: &ViewContext<'_>) -> bool {
+    let is_message_selected = matches!(cx.chosen, Some(Target::Message(_)));
+    cx.inside.is_none() && cx.filter.is_empty() && !is_message_selected
 }
 
-fn headline(scene: &Scene<'_>) -> Headline {
-    let (lang, new) = (scene.lang, super::headline::new);
-    let word = |key: Story| key.text(lang).to_owned();
-    if scene.seen.tape.deliveries().next().is_none() {
-        return new(word(Story::SaysNothing), String::new());
+fn headline(cx: &ViewContext<'_>) -> Headline {
+    let (lang, new) = (cx.lang, super::headline::new);
+    let tr = |key: Story| key.text(lang).to_owned();
+    if cx.seen.tape.deliveries().next().is_none() {
+        return new(tr(Story::SaysNothing), String::new());
     }
-    if !scene.filter.is_empty() {
-        return new(word(Story::SaysFiltered), String::new());
+    if !cx.filter.is_empty() {
+        return new(tr(Story::SaysFiltered), String::new());
     }
-    if !tells_story(scene) {
-        return new(word(Story::SaysAll), word(Story::Back));
+    if !shows_object_history(cx) {
+        return new(tr(Story::SaysAll), tr(Story::Back));
     }
-    let says = match object_story::subject(scene) {
+    let summary = match object_story::focused_object(cx) {
         Some((kind, key)) => {
             Story::Says.fill(lang, &[("object", fact_sentence::object(kind, &key))])
         }
-        None => word(Story::SaysNothing),
+        None => tr(Story::SaysNothing),
     };
-    new(says, word(Story::Hidden))
+    new(summary, tr(Story::Hidden))
 }
 
-/// The tape by number.
-type Known<'a> = OrderedMap<EventId, &'a Delivery>;
+type DeliveryIndex<'a> = OrderedMap<EventId, &'a Delivery>;
 
-fn known<'a>(scene: &Scene<'a>) -> Known<'a> {
-    scene.seen.tape.deliveries().map(|delivery| (delivery.id, delivery)).collect()
+fn index_deliveries<'a>(cx: &ViewContext<'a>) -> DeliveryIndex<'a> {
+    cx.seen.tape.deliveries().map(|delivery| (delivery.id, delivery)).collect()
 }
 
-fn page(scene: &Scene<'_>) -> Page {
-    let word = |key: W| Block::Prose(vec![Text::plain(key.text(scene.lang))]);
-    if scene.seen.tape.deliveries().next().is_none() {
-        let key = if scene.run.now() == SimTime::ZERO { W::Nothing } else { W::Brief };
-        return Page { title: Text::default(), blocks: vec![word(key)] };
+fn page(cx: &ViewContext<'_>) -> Page {
+    let paragraph = |key: W| Block::Prose(vec![Text::plain(key.text(cx.lang))]);
+    if cx.seen.tape.deliveries().next().is_none() {
+        let key = if cx.run.now() == SimTime::ZERO { W::Nothing } else { W::Brief };
+        return Page { title: Text::default(), blocks: vec![paragraph(key)] };
     }
-    if tells_story(scene) {
-        return object_story::page(scene);
+    if shows_object_history(cx) {
+        return object_story::page(cx);
     }
-    let lanes = busiest(scene);
+    let lanes = busiest_lanes(cx);
     if lanes.is_empty() {
-        let text = W::NothingFits.fill(scene.lang, &[("filter", scene.filter.text.as_str())]);
+        let text = W::NothingFits.fill(cx.lang, &[("filter", cx.filter.text.as_str())]);
         let blocks = vec![Block::Prose(vec![Text::new(Role::Faint, text)])];
         return Page { title: Text::default(), blocks };
     }
-    let (window, hidden) = window(scene, &lanes);
+    let (window, hidden) = visible_deliveries(cx, &lanes);
     let messages = window.iter().filter(|delivery| !delivery.is_timer());
     let args = [
         ("count", messages.clone().count().to_string()),
         ("lost", messages.filter(|delivery| delivery.lost.is_some()).count().to_string()),
     ];
-    let title = Text::new(Role::Faint, W::Shown.fill(scene.lang, &args));
-    let names = lanes.iter().map(|slot| process_name(scene, *slot)).collect();
-    let arrows = arrows(scene, &lanes, &window);
-    let mut prose = vec![Text::new(Role::Faint, W::HowToRead.text(scene.lang))];
+    let title = Text::new(Role::Faint, W::Shown.fill(cx.lang, &args));
+    let names = lanes.iter().map(|slot| process_name(cx, *slot)).collect();
+    let arrows = build_arrows(cx, &lanes, &window);
+    let mut prose = vec![Text::new(Role::Faint, W::HowToRead.text(cx.lang))];
     if hidden > 0 {
-        let text = W::Hidden.fill(scene.lang, &[("count", hidden.to_string())]);
+        let text = W::Hidden.fill(cx.lang, &[("count", hidden.to_string())]);
         prose.push(Text::new(Role::Faint, text));
     }
     let blocks = vec![Block::Lanes(Lanes { lanes: names, arrows }), Block::Prose(prose)];
     Page { title, blocks }
 }
 
-/// How many lanes can be read.
-const fn lanes_max(tier: Tier) -> usize {
+/// The maximum number of lanes that is readable at this screen size.
+const fn lanes_max(tier: SizeTier) -> usize {
     match tier {
-        Tier::Small | Tier::Normal => 6,
-        Tier::Wide => 10,
-        Tier::Huge => 14,
+        SizeTier::Small | SizeTier::Normal => 6,
+        SizeTier::Wide => 10,
+        SizeTier::Huge => 14,
     }
 }
 
-/// The lanes of the last messages that fit the filter, the busiest ones, in the seats' order.
-fn busiest(scene: &Scene<'_>) -> Vec<Slot> {
+/// The busiest lanes among the latest messages that match the filter, in slot order.
+fn busiest_lanes(cx: &ViewContext<'_>) -> Vec<Slot> {
     let mut counts: OrderedMap<Slot, usize> = OrderedMap::new();
-    let fitting = scene.seen.tape.deliveries().rev();
-    let fitting = fitting.filter(|delivery| !delivery.is_timer() && fits(scene, delivery));
-    for delivery in fitting.take(SHOWN_MAX) {
+    let matching = cx.seen.tape.deliveries().rev();
+    let matching = matching.filter(|delivery| !delivery.is_timer() && matches_filter(cx, delivery));
+    for delivery in matching.take(MESSAGES_MAX) {
         let weight = if delivery.lost.is_some() { LOST_WEIGHT } else { 1 };
         *counts.entry(delivery.from).or_default() += weight;
         *counts.entry(delivery.to).or_default() += weight;
     }
     let mut lanes: Vec<(Slot, usize)> = counts.into_iter().collect();
     lanes.sort_by_key(|(slot, count)| (std::cmp::Reverse(*count), *slot));
-    lanes.truncate(lanes_max(scene.tier));
+    lanes.truncate(lanes_max(cx.tier));
     let mut lanes: Vec<Slot> = lanes.into_iter().map(|(slot, _)| slot).collect();
     lanes.sort_unstable();
     lanes
 }
 
-/// The last deliveries on these lanes, oldest first; and how many messages of the same time ran
-/// elsewhere.
-fn window<'a>(scene: &Scene<'a>, lanes: &[Slot]) -> (Vec<&'a Delivery>, usize) {
+/// The latest deliveries on these lanes, oldest first, and the number of messages on other lanes in that
+/// period.
+fn visible_deliveries<'a>(cx: &ViewContext<'a>, lanes: &[Slot]) -> (Vec<&'a Delivery>, usize) {
     let (mut window, mut messages, mut hidden) = (Vec::new(), 0, 0);
-    for delivery in scene.seen.tape.deliveries().rev() {
-        if !fits(scene, delivery) {
+    for delivery in cx.seen.tape.deliveries().rev() {
+        if !matches_filter(cx, delivery) {
             continue;
         }
-        let inside = lanes.contains(&delivery.from) && lanes.contains(&delivery.to);
+        let is_visible = lanes.contains(&delivery.from) && lanes.contains(&delivery.to);
         if !delivery.is_timer() {
-            messages += usize::from(inside);
-            hidden += usize::from(!inside);
+            messages += usize::from(is_visible);
+            hidden += usize::from(!is_visible);
         }
-        if messages > SHOWN_MAX {
+        if messages > MESSAGES_MAX {
             break;
         }
-        if inside {
+        if is_visible {
             window.push(delivery);
         }
     }
@@ -151,44 +150,44 @@ fn window<'a>(scene: &Scene<'a>, lanes: &[Slot]) -> (Vec<&'a Delivery>, usize) {
     (window, hidden)
 }
 
-/// Whether the filter lets a delivery through: by its lanes, its name, its object.
-fn fits(scene: &Scene<'_>, delivery: &Delivery) -> bool {
-    if scene.filter.text.is_empty() {
+/// Whether the filter matches a delivery's sender, receiver, name or object.
+fn matches_filter(cx: &ViewContext<'_>, delivery: &Delivery) -> bool {
+    if cx.filter.text.is_empty() {
         return true;
     }
-    let name = |slot: Slot| process_name(scene, slot);
-    let lost = if delivery.lost.is_some() { W::Lost.text(scene.lang) } else { "" };
+    let name = |slot: Slot| process_name(cx, slot);
+    let lost = if delivery.lost.is_some() { W::Lost.text(cx.lang) } else { "" };
     let (from, to) = (name(delivery.from), name(delivery.to));
-    scene.filter.lets_through(&format!("{from} {to} {} {lost}", label(scene, delivery)))
+    cx.filter.lets_through(&format!("{from} {to} {} {lost}", delivery_label(cx, delivery)))
 }
 
-/// What a delivery says: its name, and the object it is about.
-fn label(scene: &Scene<'_>, delivery: &Delivery) -> String {
+/// Formats a delivery's name and object.
+fn delivery_label(cx: &ViewContext<'_>, delivery: &Delivery) -> String {
     if delivery.is_timer() {
-        return W::LocalOne.fill(scene.lang, &[("word", delivery.word)]);
+        return W::LocalOne.fill(cx.lang, &[("word", delivery.word)]);
     }
     let word = match delivery.word {
-        "" => W::Message.text(scene.lang),
+        "" => W::Message.text(cx.lang),
         word => word,
     };
-    match about(delivery) {
-        Some(about) => format!("{word} {about}"),
+    match object_name(delivery) {
+        Some(object) => format!("{word} {object}"),
         None => word.to_owned(),
     }
 }
 
 /// The object of a delivery as kubectl names it; only the kind for a list or a watch.
-fn about(delivery: &Delivery) -> Option<String> {
+fn object_name(delivery: &Delivery) -> Option<String> {
     let (kind, key) = delivery.object.as_ref()?;
-    let all = key.name.is_empty();
-    Some(if all { kind.name().to_owned() } else { fact_sentence::object(*kind, key) })
+    let is_collection = key.name.is_empty();
+    Some(if is_collection { kind.name().to_owned() } else { fact_sentence::object(*kind, key) })
 }
 
-/// Arrows in the order of time; the timers of a lane between two of its messages are one arrow.
-fn arrows(scene: &Scene<'_>, lanes: &[Slot], window: &[&Delivery]) -> Vec<Arrow> {
-    let known = known(scene);
-    let lit = match scene.chosen {
-        Some(Target::Message(id)) => cone(scene, &known, *id),
+/// Builds the arrows in time order. Consecutive timers on a lane are merged into one arrow.
+fn build_arrows(cx: &ViewContext<'_>, lanes: &[Slot], window: &[&Delivery]) -> Vec<LaneArrow> {
+    let by_id = index_deliveries(cx);
+    let highlighted = match cx.chosen {
+        Some(Target::Message(id)) => causally_related(cx, &by_id, *id),
         Some(
             Target::Object(..)
             | Target::Fact(_)
@@ -199,89 +198,97 @@ fn arrows(scene: &Scene<'_>, lanes: &[Slot], window: &[&Delivery]) -> Vec<Arrow>
         )
         | None => OrderedSet::new(),
     };
-    let place = |slot: Slot| lanes.iter().position(|lane| *lane == slot).unwrap_or(0);
-    let mut arrows: Vec<Arrow> = Vec::new();
-    // The open stretch of a lane: its arrow, and how many timers are in it.
-    let mut stretches: OrderedMap<usize, (usize, u64)> = OrderedMap::new();
+    let lane_index = |slot: Slot| lanes.iter().position(|lane| *lane == slot).unwrap_or(0);
+    let mut arrows: Vec<LaneArrow> = Vec::new();
+    // For each lane, the arrow index and size of its current group of timers.
+    let mut timer_groups: OrderedMap<usize, (usize, u64)> = OrderedMap::new();
     for delivery in window {
-        let (from, to) = (place(delivery.from), place(delivery.to));
-        let lit = lit.contains(&delivery.id);
+        let (from, to) = (lane_index(delivery.from), lane_index(delivery.to));
+        let highlighted = highlighted.contains(&delivery.id);
         if !delivery.is_timer() {
-            stretches.remove(&from);
-            stretches.remove(&to);
-        } else if let Some((arrow, count)) = stretches.get_mut(&from) {
+            timer_groups.remove(&from);
+            timer_groups.remove(&to);
+        } else if let Some((arrow, count)) = timer_groups.get_mut(&from) {
             *count += 1;
-            let shown = number_format::count(scene.lang, *count);
-            arrows[*arrow].label = W::Locals.fill(scene.lang, &[("count", shown)]);
-            arrows[*arrow].lit |= lit;
+            let total = number_format::count(cx.lang, *count);
+            arrows[*arrow].label = W::Locals.fill(cx.lang, &[("count", total)]);
+            arrows[*arrow].lit |= highlighted;
             continue;
         } else {
-            stretches.insert(from, (arrows.len(), 1));
+            timer_groups.insert(from, (arrows.len(), 1));
         }
-        arrows.push(Arrow {
+        arrows.push(LaneArrow {
             target: Some(Target::Message(delivery.id)),
-            at: number_format::moment(scene.lang, delivery.at),
+            at: number_format::moment(cx.lang, delivery.at),
             from,
             to,
-            label: label(scene, delivery),
-            took: if delivery.is_timer() { String::new() } else { took(scene, &known, delivery) },
+            label: delivery_label(cx, delivery),
+            took: if delivery.is_timer() {
+                String::new()
+            } else {
+                format_latency(cx, &by_id, delivery)
+            },
             lost: delivery.lost.is_some(),
-            lit,
+            lit: highlighted,
         });
     }
     arrows
 }
 
-/// How long a message was on its way; empty for one that was lost as it was sent.
-fn took(scene: &Scene<'_>, known: &Known<'_>, delivery: &Delivery) -> String {
-    let Some(sent) = known.get(&delivery.cause).map(|cause| cause.at) else {
+/// Formats a message's transit time. Empty if the message was dropped when sent.
+fn format_latency(cx: &ViewContext<'_>, by_id: &DeliveryIndex<'_>, delivery: &Delivery) -> String {
+    let Some(sent) = by_id.get(&delivery.cause).map(|cause| cause.at) else {
         return if delivery.lost.is_some() { String::new() } else { "?".to_owned() };
     };
     let span = delivery.at.since(sent);
     if delivery.lost.is_some() && span.is_zero() {
         return String::new();
     }
-    number_format::span(scene.lang, span)
+    number_format::span(cx.lang, span)
 }
 
 /// The causes and the consequences of a delivery, itself included.
-fn cone(scene: &Scene<'_>, known: &Known<'_>, id: EventId) -> OrderedSet<EventId> {
+fn causally_related(
+    cx: &ViewContext<'_>,
+    by_id: &DeliveryIndex<'_>,
+    id: EventId,
+) -> OrderedSet<EventId> {
     let mut forward = OrderedSet::from([id]);
-    for delivery in scene.seen.tape.deliveries() {
+    for delivery in cx.seen.tape.deliveries() {
         if forward.contains(&delivery.cause) {
             forward.insert(delivery.id);
         }
     }
-    forward.extend(causes(known, id).iter().map(|delivery| delivery.id));
+    forward.extend(causes(by_id, id).iter().map(|delivery| delivery.id));
     forward
 }
 
 /// The causes of a delivery, the nearest first.
-fn causes<'a>(known: &Known<'a>, id: EventId) -> Vec<&'a Delivery> {
+fn causes<'a>(by_id: &DeliveryIndex<'a>, id: EventId) -> Vec<&'a Delivery> {
     let mut causes: Vec<&Delivery> = Vec::new();
-    let mut next = known.get(&id).map(|delivery| delivery.cause);
-    while let Some(cause) = next.and_then(|id| known.get(&id)) {
-        // A cause is older than what it causes, so this ends.
+    let mut next = by_id.get(&id).map(|delivery| delivery.cause);
+    while let Some(cause) = next.and_then(|id| by_id.get(&id)) {
+        // A cause precedes its effect, so the loop terminates.
         next = (cause.cause < cause.id).then_some(cause.cause);
         causes.push(cause);
     }
     causes
 }
 
-/// One message: what it was, why it was sent and what came of it.
-pub(super) fn one(scene: &Scene<'_>, id: EventId) -> Page {
-    let known = known(scene);
-    let Some(delivery) = known.get(&id) else {
-        let text = Text::state(Role::Unknown, W::Gone.text(scene.lang), scene.ascii);
+/// Shows a message's details, causes and consequences.
+pub(super) fn message_page(cx: &ViewContext<'_>, id: EventId) -> Page {
+    let by_id = index_deliveries(cx);
+    let Some(delivery) = by_id.get(&id) else {
+        let text = Text::state(Role::Unknown, W::Gone.text(cx.lang), cx.ascii);
         return Page { title: Text::default(), blocks: vec![Block::Prose(vec![text])] };
     };
-    let heading = |key: W| Block::Heading(Text::new(Role::Title, key.text(scene.lang)));
-    let none = |key: W| Block::Prose(vec![Text::new(Role::Faint, key.text(scene.lang))]);
-    let mut blocks = vec![Block::Pairs(pairs(scene, &known, delivery))];
-    if scene.seen.tape.call(id).is_some() {
-        let text = Text::plain(W::ItsCall.text(scene.lang));
-        let at = number_format::moment(scene.lang, delivery.at);
-        blocks.push(Block::Chain(vec![Link {
+    let heading = |key: W| Block::Heading(Text::new(Role::Title, key.text(cx.lang)));
+    let none = |key: W| Block::Prose(vec![Text::new(Role::Faint, key.text(cx.lang))]);
+    let mut blocks = vec![Block::Pairs(detail_fields(cx, &by_id, delivery))];
+    if cx.seen.tape.call(id).is_some() {
+        let text = Text::plain(W::ItsCall.text(cx.lang));
+        let at = number_format::moment(cx.lang, delivery.at);
+        blocks.push(Block::Chain(vec![ChainLink {
             target: Some(Target::Call(id)),
             depth: 0,
             at,
@@ -289,41 +296,46 @@ pub(super) fn one(scene: &Scene<'_>, id: EventId) -> Page {
         }]));
     }
     blocks.push(heading(W::Causes));
-    let causes = causes(&known, id);
-    let links: Vec<Link> =
-        (0..).zip(causes.iter().take(CAUSES_MAX)).map(|(n, cause)| link(scene, n, cause)).collect();
+    let causes = causes(&by_id, id);
+    let links: Vec<ChainLink> = (0..)
+        .zip(causes.iter().take(CAUSES_MAX))
+        .map(|(n, cause)| cause_link(cx, n, cause))
+        .collect();
     blocks.push(if links.is_empty() { none(W::NoCause) } else { Block::Chain(links) });
-    if let Some(fact) = scene.seen.facts.behind(id) {
-        blocks.push(why::of_fact(scene, fact));
+    if let Some(fact) = cx.seen.facts.behind(id) {
+        blocks.push(why::fact_cause_chain(cx, fact));
     }
     blocks.push(heading(W::Consequences));
-    blocks.push(consequences(scene, &known, id));
-    Page { title: Text::new(Role::Strong, label(scene, delivery)), blocks }
+    blocks.push(consequences_table(cx, &by_id, id));
+    Page { title: Text::new(Role::Strong, delivery_label(cx, delivery)), blocks }
 }
 
-fn pairs(scene: &Scene<'_>, known: &Known<'_>, delivery: &Delivery) -> Vec<(String, Text)> {
-    let name = |slot: Slot| Text::plain(process_name(scene, slot));
-    let moment = |at: SimTime| Text::plain(number_format::moment(scene.lang, at));
+fn detail_fields(
+    cx: &ViewContext<'_>,
+    by_id: &DeliveryIndex<'_>,
+    delivery: &Delivery,
+) -> Vec<(String, Text)> {
+    let name = |slot: Slot| Text::plain(process_name(cx, slot));
+    let moment = |at: SimTime| Text::plain(number_format::moment(cx.lang, at));
     let mut pairs = vec![
-        (W::State, state(scene, delivery)),
+        (W::State, delivery_status(cx, delivery)),
         (W::From, name(delivery.from)),
         (W::To, name(delivery.to)),
         (W::Word, Text::plain(delivery.word)),
-        (W::About, Text::plain(about(delivery).unwrap_or_default())),
+        (W::About, Text::plain(object_name(delivery).unwrap_or_default())),
     ];
-    if let Some(sent) = known.get(&delivery.cause).map(|cause| cause.at) {
+    if let Some(sent) = by_id.get(&delivery.cause).map(|cause| cause.at) {
         pairs.push((W::Sent, moment(sent)));
     }
     let arrived = if delivery.lost.is_some() { W::LostAt } else { W::Arrived };
     pairs.push((arrived, moment(delivery.at)));
-    pairs.push((W::Took, Text::plain(took(scene, known, delivery))));
+    pairs.push((W::Took, Text::plain(format_latency(cx, by_id, delivery))));
     pairs.push((W::Event, Text::plain(delivery.id.0.to_string())));
-    let said = pairs.into_iter().filter(|(_, text)| !text.letters().is_empty());
-    said.map(|(key, text)| (key.text(scene.lang).to_owned(), text)).collect()
+    let non_empty = pairs.into_iter().filter(|(_, text)| !text.letters().is_empty());
+    non_empty.map(|(key, text)| (key.text(cx.lang).to_owned(), text)).collect()
 }
 
-/// What became of a delivery.
-fn state(scene: &Scene<'_>, delivery: &Delivery) -> Text {
+fn delivery_status(cx: &ViewContext<'_>, delivery: &Delivery) -> Text {
     let (role, key) = match delivery.lost {
         Some(LostWhy::Dead) => (Role::Bad, W::Dead),
         Some(LostWhy::Cut) => (Role::Bad, W::Cut),
@@ -331,55 +343,55 @@ fn state(scene: &Scene<'_>, delivery: &Delivery) -> Text {
         None if delivery.is_timer() => (Role::Good, W::Local),
         None => (Role::Good, W::Delivered),
     };
-    Text::state(role, key.text(scene.lang), scene.ascii)
+    Text::state(role, key.text(cx.lang), cx.ascii)
 }
 
-/// `api-1 → etcd-2`.
-fn route(scene: &Scene<'_>, delivery: &Delivery) -> String {
-    let name = |slot: Slot| process_name(scene, slot);
-    let arrow = if scene.ascii { "->" } else { "→" };
+/// Formats the sender and receiver, such as `api-1 → etcd-2`.
+fn format_route(cx: &ViewContext<'_>, delivery: &Delivery) -> String {
+    let name = |slot: Slot| process_name(cx, slot);
+    let arrow = if cx.ascii { "->" } else { "→" };
     match delivery.is_timer() {
         true => name(delivery.from),
         false => format!("{} {arrow} {}", name(delivery.from), name(delivery.to)),
     }
 }
 
-fn link(scene: &Scene<'_>, depth: u32, delivery: &Delivery) -> Link {
-    let text = Text::new(Role::Faint, route(scene, delivery));
-    Link {
+fn cause_link(cx: &ViewContext<'_>, depth: u32, delivery: &Delivery) -> ChainLink {
+    let text = Text::new(Role::Faint, format_route(cx, delivery));
+    ChainLink {
         target: Some(Target::Message(delivery.id)),
         depth,
-        at: number_format::moment(scene.lang, delivery.at),
-        text: text.and(Role::Plain, format!("  {}", label(scene, delivery))),
+        at: number_format::moment(cx.lang, delivery.at),
+        text: text.and(Role::Plain, format!("  {}", delivery_label(cx, delivery))),
     }
 }
 
-fn consequences(scene: &Scene<'_>, known: &Known<'_>, id: EventId) -> Block {
-    let word = |key: W| key.text(scene.lang);
+fn consequences_table(cx: &ViewContext<'_>, by_id: &DeliveryIndex<'_>, id: EventId) -> Block {
+    let tr = |key: W| key.text(cx.lang);
     let columns = vec![
-        column(word(W::At), Tier::Small, 10, 0),
-        column(word(W::Route), Tier::Small, 16, 0),
-        column(word(W::Word), Tier::Small, 14, 1),
-        numbers(word(W::Took), Tier::Small, 7),
+        column(tr(W::At), SizeTier::Small, 10, 0),
+        column(tr(W::Route), SizeTier::Small, 16, 0),
+        column(tr(W::Word), SizeTier::Small, 14, 1),
+        numeric_column(tr(W::Took), SizeTier::Small, 7),
     ];
-    let caused = known.values().filter(|delivery| delivery.cause == id && delivery.id != id);
+    let caused = by_id.values().filter(|delivery| delivery.cause == id && delivery.id != id);
     let rows = caused.take(CONSEQUENCES_MAX).map(|delivery| {
         let role = if delivery.lost.is_some() { Role::Bad } else { Role::Plain };
-        let said = match delivery.lost {
+        let text = match delivery.lost {
             Some(_) => {
-                let said = format!("{}: {}", label(scene, delivery), word(W::Lost));
-                Text::state(role, said, scene.ascii)
+                let text = format!("{}: {}", delivery_label(cx, delivery), tr(W::Lost));
+                Text::state(role, text, cx.ascii)
             }
-            None => Text::plain(label(scene, delivery)),
+            None => Text::plain(delivery_label(cx, delivery)),
         };
         let cells = vec![
-            Text::new(Role::Faint, number_format::moment(scene.lang, delivery.at)),
-            Text::plain(route(scene, delivery)),
-            said,
-            Text::plain(took(scene, known, delivery)),
+            Text::new(Role::Faint, number_format::moment(cx.lang, delivery.at)),
+            Text::plain(format_route(cx, delivery)),
+            text,
+            Text::plain(format_latency(cx, by_id, delivery)),
         ];
-        Row { target: Some(Target::Message(delivery.id)), cells, now: false }
+        PageRow { target: Some(Target::Message(delivery.id)), cells, now: false }
     });
     let rows = rows.collect();
-    Block::Table(Table { columns, rows, empty: word(W::NoConsequences).to_owned() })
+    Block::Table(Table { columns, rows, empty: tr(W::NoConsequences).to_owned() })
 }

@@ -1,7 +1,7 @@
-//! The views: one file each, and their list.
+//! The dashboard's views, one per file, and their registry.
 //!
-//! To add one: write its file with a `VIEW`, and add a line to [`VIEWS`]. Its words stand in a file
-//! of the same name in [`crate::texts::dashboard::views`].
+//! To add a view, define a `VIEW` in a new file and add it to [`VIEWS`]. Put its strings in a file of the
+//! same name in [`crate::texts::dashboard::views`].
 //!
 //! | file | what lives there |
 //! |---|---|
@@ -16,7 +16,7 @@
 //! | `object_detail` | one object |
 //! | `events` | Olay: the log, and one fact |
 //! | `messages` | İleti: messages between lanes, and one message |
-//! | `object_story` | what the components told each other about one object |
+//! | `object_story` | a sequence diagram of the messages about one object |
 //! | `raft_election` `raft_tables` | Raft: etcd's members as a picture, and in numbers |
 //! | `scheduler` | Zamanlayıcı: decisions and their tables |
 //! | `net` | Ağ: Services, endpoints, rules, requests |
@@ -74,10 +74,10 @@ mod why;
 mod work_queue_diagram;
 mod zone_summary;
 
-pub use branch_outcomes::futures_page;
+pub use branch_outcomes::branch_comparison_page;
 pub use compare::compare_page;
-pub(crate) use metrics::is_about_scaling;
-pub use why::{known_beside, last_events, last_happened, why};
+pub(crate) use metrics::is_autoscaling_scenario;
+pub use why::{causes_page, last_events, recent_activity_page, side_panel_blocks};
 
 use crate::texts::dashboard::views::cluster_picture::Headline;
 use crate::texts::etcd_properties::EtcdWords;
@@ -85,31 +85,34 @@ use crate::texts::{Key as _, Pair};
 
 use super::page_model::{Block, Page, Target, Text};
 use super::picture;
-use super::view_context::Scene;
+use super::view_context::ViewContext;
 
-/// What a view shows of something that is opened in it, where that is not what all views show.
-type Inside = fn(&Scene<'_>, &Target) -> Option<Page>;
+#[doc(hidden)]
+pub use crate::aliases::views::*;
 
-/// A view: its names, its key and how its pages are made.
+/// Builds a view-specific detail page for a target. Returns `None` to use the default page.
+type DetailPageFn = fn(&ViewContext<'_>, &Target) -> Option<Page>;
+
+/// A dashboard view: its names, shortcut key and page builders.
 #[derive(Clone, Copy, Debug)]
 pub struct View {
-    /// Its name for programs and for `--keys`: `map`, `objects`.
+    /// The identifier used by scripts and `--keys`, such as `map` or `objects`.
     pub id: &'static str,
-    /// Its name on screen.
+    /// The display name.
     pub name: Pair,
-    /// The key that opens it; a view without one is opened by its name.
+    /// The shortcut key. A view without one is opened by name.
     pub key: Option<char>,
-    /// What it shows, and what to try there.
+    /// A description of the view, with suggestions of what to try.
     pub hint: Pair,
-    page: fn(&Scene<'_>) -> Page,
-    inside: Inside,
-    /// The headline of its own page; without one, the page's picture, diagram or title gives it.
-    headline: Option<fn(&Scene<'_>) -> picture::Headline>,
-    /// Whether its page depends on the chosen line.
+    page: fn(&ViewContext<'_>) -> Page,
+    detail_page: DetailPageFn,
+    /// Builds the main page's headline. By default it comes from the page's picture, diagram or title.
+    headline: Option<fn(&ViewContext<'_>) -> picture::Headline>,
+    /// Whether the page depends on the selected line.
     pub lights_choice: bool,
-    /// What shows the same as a list, where the view is a picture.
+    /// The name of the equivalent list page, for views that are pictures.
     pub list: Option<&'static str>,
-    /// Whether it shows a part of Kubernetes, of which there is none on machines that are run by hand.
+    /// Whether the view is empty in scenarios without Kubernetes.
     needs_kubernetes: bool,
 }
 
@@ -129,15 +132,15 @@ pub const VIEWS: &[View] = &[
     verdict::VIEW,
 ];
 
-/// The views that have something to show in a cluster of etcd alone.
-const OF_ETCD: [&str; 5] = ["raft", "etcd", "events", "messages", "verdict"];
+/// The views available in an etcd-only cluster.
+const ETCD_ONLY_VIEWS: [&str; 5] = ["raft", "etcd", "events", "messages", "verdict"];
 
 impl View {
     const fn new(
         id: &'static str,
         key: Option<char>,
         (name, hint): (Pair, Pair),
-        page: fn(&Scene<'_>) -> Page,
+        page: fn(&ViewContext<'_>) -> Page,
     ) -> View {
         View {
             id,
@@ -145,7 +148,7 @@ impl View {
             key,
             hint,
             page,
-            inside: |_, _| None,
+            detail_page: |_, _| None,
             headline: None,
             lights_choice: false,
             list: None,
@@ -153,11 +156,11 @@ impl View {
         }
     }
 
-    const fn opening(self, inside: Inside) -> View {
-        View { inside, ..self }
+    const fn with_detail_page(self, detail_page: DetailPageFn) -> View {
+        View { detail_page, ..self }
     }
 
-    const fn headed(self, headline: fn(&Scene<'_>) -> picture::Headline) -> View {
+    const fn with_headline(self, headline: fn(&ViewContext<'_>) -> picture::Headline) -> View {
         View { headline: Some(headline), ..self }
     }
 
@@ -165,92 +168,92 @@ impl View {
         View { list: Some(list), ..self }
     }
 
-    const fn of_kubernetes(self) -> View {
+    const fn requiring_kubernetes(self) -> View {
         View { needs_kubernetes: true, ..self }
     }
 
-    const fn lighting_the_choice(self) -> View {
+    const fn with_selection_highlight(self) -> View {
         View { lights_choice: true, ..self }
     }
 
-    /// Its key as people read it; empty where it has none.
+    /// The shortcut key for display, or an empty string if there is none.
     #[must_use]
     pub fn shown_key(&self) -> String {
         self.key.map(String::from).unwrap_or_default()
     }
 
-    /// The keys that open it from anywhere: its own, or its name in the palette.
+    /// The key sequence that opens the view from anywhere: its shortcut, or its name in the command palette.
     #[must_use]
     pub fn keys(&self) -> String {
         self.key.map_or_else(|| format!(": {} enter", self.id), String::from)
     }
 
     /// Why the view has nothing to show in this kind of cluster, if that is so.
-    fn why_empty(&self, scene: &Scene<'_>) -> Option<String> {
-        let (plan, args) = (scene.run.plan(), [("view", self.name.template(scene.lang))]);
-        if plan.is_etcd_alone() && !OF_ETCD.contains(&self.id) {
-            return Some(EtcdWords::NoView.fill(scene.lang, &args));
+    fn empty_reason(&self, cx: &ViewContext<'_>) -> Option<String> {
+        let (plan, args) = (cx.run.plan(), [("view", self.name.template(cx.lang))]);
+        if plan.is_etcd_alone() && !ETCD_ONLY_VIEWS.contains(&self.id) {
+            return Some(EtcdWords::NoView.fill(cx.lang, &args));
         }
         (self.needs_kubernetes && plan.by_hand.is_some())
-            .then(|| Headline::NoKubernetes.fill(scene.lang, &args))
+            .then(|| Headline::NoKubernetes.fill(cx.lang, &args))
     }
 
-    /// The page of a scene: what was opened in the view, or else the view itself.
+    /// Builds the detail page of the opened target, or the view's main page if nothing is open.
     #[must_use]
-    pub fn page(&self, scene: &Scene<'_>) -> Page {
-        if let Some(says) = self.why_empty(scene) {
-            let name = self.name.template(scene.lang);
+    pub fn page(&self, cx: &ViewContext<'_>) -> Page {
+        if let Some(reason) = self.empty_reason(cx) {
+            let name = self.name.template(cx.lang);
             return Page {
                 title: Text::plain(name),
-                blocks: vec![Block::Prose(vec![Text::plain(says)])],
+                blocks: vec![Block::Prose(vec![Text::plain(reason)])],
             };
         }
-        let Some(target) = scene.inside else { return (self.page)(scene) };
-        if let (Target::Object(kind, key), true) = (target, scene.raw) {
-            return object_detail::raw_page(scene, *kind, key);
+        let Some(target) = cx.inside else { return (self.page)(cx) };
+        if let (Target::Object(kind, key), true) = (target, cx.raw) {
+            return object_detail::yaml_page(cx, *kind, key);
         }
-        if let Some(page) = (self.inside)(scene, target) {
+        if let Some(page) = (self.detail_page)(cx, target) {
             return page;
         }
         match target {
-            Target::Object(kind, key) => object_detail::page(scene, *kind, key),
-            Target::Process(slot) => process_detail::page(scene, *slot),
-            Target::Fact(id) => events::one(scene, *id),
-            Target::Message(id) => messages::one(scene, *id),
-            Target::Call(id) => api_requests::one(scene, *id),
-            Target::Moment(_) | Target::Named(_) => (self.page)(scene),
+            Target::Object(kind, key) => object_detail::page(cx, *kind, key),
+            Target::Process(slot) => process_detail::page(cx, *slot),
+            Target::Fact(id) => events::fact_detail_page(cx, *id),
+            Target::Message(id) => messages::message_page(cx, *id),
+            Target::Call(id) => api_requests::call_detail_page(cx, *id),
+            Target::Moment(_) | Target::Named(_) => (self.page)(cx),
         }
     }
 }
 
-/// The members of etcd as a picture, whether they vote or not.
+/// Draws the etcd members, whether or not an election is in progress.
 #[must_use]
-pub fn ballot(scene: &Scene<'_>) -> Page {
-    raft_election::page(scene)
+pub fn raft_page(cx: &ViewContext<'_>) -> Page {
+    raft_election::page(cx)
 }
 
-/// The picture of an election, while members vote.
+/// Draws the etcd members if an election is in progress.
 #[must_use]
-pub fn election(scene: &Scene<'_>) -> Option<Page> {
-    raft_election::is_under_way(scene).then(|| raft_election::page(scene))
+pub fn election_page(cx: &ViewContext<'_>) -> Option<Page> {
+    raft_election::is_election_in_progress(cx).then(|| raft_election::page(cx))
 }
 
-/// The place of a view in the list, by its key, its id or its name in either language.
+/// Finds a view's index by shortcut key, ID or name in either language.
 #[must_use]
-pub fn view_named(word: &str) -> Option<usize> {
-    let wanted = crate::texts::fold(word);
-    let named = |view: &View| {
-        view.key.is_some_and(|key| wanted == key.to_string())
+pub fn find_view(query: &str) -> Option<usize> {
+    let folded = crate::texts::fold(query);
+    let is_match = |view: &View| {
+        view.key.is_some_and(|key| folded == key.to_string())
             || [view.id, view.name.tr, view.name.en]
                 .iter()
-                .any(|name| crate::texts::fold(name) == wanted)
+                .any(|name| crate::texts::fold(name) == folded)
     };
-    VIEWS.iter().position(named)
+    VIEWS.iter().position(is_match)
 }
 
-/// The former way to the key of the view that [`view_named`] finds.
+/// Returns the shortcut key of the view that [`find_view`] finds. Kept for compatibility.
 #[doc(hidden)]
 #[must_use]
-pub fn digit_of(word: &str) -> Option<char> {
-    VIEWS[view_named(word)?].key
+pub fn digit_of(query: &str) -> Option<char> {
+    VIEWS[find_view(query)?].key
 }

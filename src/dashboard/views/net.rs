@@ -10,8 +10,8 @@ use crate::api::gateway::HTTP_ROUTE;
 use crate::api::service::Endpoint;
 use crate::api::well_known_constants::NS_KUBE_SYSTEM;
 use crate::cluster::Role as Seat;
-use crate::dashboard::page_model::{Block, Page, Role, Row, Table, Target, Text, Tier};
-use crate::dashboard::view_context::Scene;
+use crate::dashboard::page_model::{Block, Page, PageRow, Role, SizeTier, Table, Target, Text};
+use crate::dashboard::view_context::ViewContext;
 use crate::kernel::{ActorState, OrderedSet};
 use crate::narration::client_names::client_name;
 use crate::narration::fact_sentence::lost_words;
@@ -26,73 +26,75 @@ use crate::texts::verdict::Verdict;
 use crate::wire::node_machine_messages::ServiceRules;
 
 use super::View;
-use super::shared_helpers::{column, number, numbers, row, share, shown};
+use super::shared_helpers::{
+    column, display_key, format_percent, number_text, numeric_column, row,
+};
 use super::traffic_state;
 
 /// With more Services than this, only the opened one shows its endpoints and rules.
-const OPEN_MAX: usize = 4;
+const EXPANDED_SERVICES_MAX: usize = 4;
 /// With more nodes than this, those whose rules are up to date are only counted.
 const NODES_MAX: usize = 12;
-/// The most Services in the table; who looks for one among more filters.
+/// The maximum number of Services in the table. Use the filter to find others.
 const ROWS_MAX: usize = 200;
-/// The rules of so many pairs of a Service and a node are held against the endpoints for one table; of
-/// the Services after them, when they are opened.
+/// The maximum number of (Service, node) pairs whose rules are checked for the table. Further Services are
+/// checked when opened.
 const PAIRS_MAX: usize = 10_000;
 
 pub(super) const VIEW: View = View::new("net", Some('7'), (words::NAME, words::HINT), page)
-    .opening(inside)
-    .headed(traffic_state::headline);
+    .with_detail_page(detail_page)
+    .with_headline(traffic_state::headline);
 
-/// One Service with its endpoints, rules and records, or the way of a client's requests.
-fn inside(scene: &Scene<'_>, target: &Target) -> Option<Page> {
+/// Shows a Service's endpoints, rules and DNS records, or the path of a client's requests.
+fn detail_page(cx: &ViewContext<'_>, target: &Target) -> Option<Page> {
     if let Target::Named(client) = target {
-        return super::request_details::client(scene, client);
+        return super::request_details::client_page(cx, client);
     }
     let Target::Object(Kind::Service, key) = target else { return None };
-    let mut blocks = vec![services(scene, Some(key))];
-    blocks.extend(one(scene, key));
-    blocks.extend(super::request_details::records(scene, key));
-    let title = Text::new(Role::Strong, format!("service/{}", shown(key)));
+    let mut blocks = vec![service_table(cx, Some(key))];
+    blocks.extend(service_blocks(cx, key));
+    blocks.extend(super::request_details::dns_record_blocks(cx, key));
+    let title = Text::new(Role::Strong, format!("service/{}", display_key(key)));
     Some(Page { title, blocks })
 }
 
-fn page(scene: &Scene<'_>) -> Page {
-    let keys: Vec<ObjectKey> = scene
+fn page(cx: &ViewContext<'_>) -> Page {
+    let keys: Vec<ObjectKey> = cx
         .seen
         .model
         .of::<Service>()
-        .filter(|service| !is_of_cluster(service))
+        .filter(|service| !is_system_service(service))
         .map(|service| service.metadata.key())
         .collect();
-    let mut blocks: Vec<Block> =
-        super::request_details::of_moment(scene).map(Block::Diagram).into_iter().collect();
-    if scene.run.sim().world().assumes_dns() {
-        blocks.push(Block::Prose(vec![Text::new(
-            Role::Warning,
-            Verdict::DnsAssumed.text(scene.lang),
-        )]));
+    let mut blocks: Vec<Block> = super::request_details::current_request_diagram(cx)
+        .map(Block::Diagram)
+        .into_iter()
+        .collect();
+    if cx.run.sim().world().assumes_dns() {
+        blocks
+            .push(Block::Prose(vec![Text::new(Role::Warning, Verdict::DnsAssumed.text(cx.lang))]));
     }
-    if has_paths(scene) {
+    if has_paths(cx) {
         blocks.extend([
-            clients(scene),
-            heading(Arrival::Services.text(scene.lang)),
-            services(scene, None),
+            client_table(cx),
+            heading(Arrival::Services.text(cx.lang)),
+            service_table(cx, None),
         ]);
     } else {
         blocks.extend([
-            services(scene, None),
-            heading(W::Requests.text(scene.lang)),
-            clients(scene),
+            service_table(cx, None),
+            heading(W::Requests.text(cx.lang)),
+            client_table(cx),
         ]);
     }
-    if !scene.seen.metrics.ways.is_empty() {
-        blocks.extend([heading(doors(scene)), ways(scene)]);
+    if !cx.seen.metrics.ways.is_empty() {
+        blocks.extend([heading(ingress_heading(cx)), ingress_table(cx)]);
     }
-    if keys.len() <= OPEN_MAX {
-        let let_through = |key: &&ObjectKey| scene.filter.lets_through(&shown(key));
-        blocks.extend(keys.iter().filter(let_through).flat_map(|key| one(scene, key)));
+    if keys.len() <= EXPANDED_SERVICES_MAX {
+        let matches_filter = |key: &&ObjectKey| cx.filter.lets_through(&display_key(key));
+        blocks.extend(keys.iter().filter(matches_filter).flat_map(|key| service_blocks(cx, key)));
     } else {
-        let hint = Text::new(Role::Faint, W::OpenOne.text(scene.lang));
+        let hint = Text::new(Role::Faint, W::OpenOne.text(cx.lang));
         blocks.push(Block::Prose(vec![hint]));
     }
     Page { title: Text::default(), blocks }
@@ -102,152 +104,152 @@ fn heading(text: impl Into<String>) -> Block {
     Block::Heading(Text::new(Role::Title, text))
 }
 
-/// All Services in a table, or one of them.
-fn services(scene: &Scene<'_>, only: Option<&ObjectKey>) -> Block {
-    let word = |key: W| key.text(scene.lang);
+/// Builds a table of all Services, or of just `only`.
+fn service_table(cx: &ViewContext<'_>, only: Option<&ObjectKey>) -> Block {
+    let tr = |key: W| key.text(cx.lang);
     let columns = vec![
-        column(word(W::Service), Tier::Small, 10, 1),
-        column("ClusterIP", Tier::Small, 14, 0),
-        numbers(word(W::ReadyEnds), Tier::Small, 6),
-        column(word(W::Rules), Tier::Small, 10, 0),
-        numbers(word(W::Won), Tier::Normal, 6),
-        numbers(word(W::Lost), Tier::Small, 6),
+        column(tr(W::Service), SizeTier::Small, 10, 1),
+        column("ClusterIP", SizeTier::Small, 14, 0),
+        numeric_column(tr(W::ReadyEnds), SizeTier::Small, 6),
+        column(tr(W::Rules), SizeTier::Small, 10, 0),
+        numeric_column(tr(W::Won), SizeTier::Normal, 6),
+        numeric_column(tr(W::Lost), SizeTier::Small, 6),
     ];
-    let services = scene.seen.model.of::<Service>().filter(|service| {
+    let services = cx.seen.model.of::<Service>().filter(|service| {
         let key = service.metadata.key();
-        only.is_none_or(|only| *only == key) && scene.filter.lets_through(&shown(&key))
+        only.is_none_or(|only| *only == key) && cx.filter.lets_through(&display_key(&key))
     });
-    // The cluster's own Services stand last: people look for theirs.
-    let (system, own): (Vec<_>, Vec<_>) = services.partition(|service| is_of_cluster(service));
-    let more = (own.len() + system.len()).saturating_sub(ROWS_MAX);
-    let judged = (PAIRS_MAX / scene.seen.model.count(Kind::Node).max(1)).max(1);
-    let rows = own.into_iter().chain(system).take(ROWS_MAX).enumerate();
-    let rows = rows.map(|(place, service)| service_row(scene, service, place < judged));
-    let mut rows: Vec<Row> = rows.collect();
-    if more > 0 {
-        let text = ObjectWords::More.fill(scene.lang, &[("count", more.to_string())]);
-        rows.push(Row { target: None, cells: vec![Text::new(Role::Faint, text)], now: false });
+    // List user Services before system Services.
+    let (system, user): (Vec<_>, Vec<_>) = services.partition(|service| is_system_service(service));
+    let omitted = (user.len() + system.len()).saturating_sub(ROWS_MAX);
+    let checked_max = (PAIRS_MAX / cx.seen.model.count(Kind::Node).max(1)).max(1);
+    let rows = user.into_iter().chain(system).take(ROWS_MAX).enumerate();
+    let rows = rows.map(|(index, service)| service_row(cx, service, index < checked_max));
+    let mut rows: Vec<PageRow> = rows.collect();
+    if omitted > 0 {
+        let text = ObjectWords::More.fill(cx.lang, &[("count", omitted.to_string())]);
+        rows.push(PageRow { target: None, cells: vec![Text::new(Role::Faint, text)], now: false });
     }
-    Block::Table(Table { columns, rows, empty: word(W::NoServices).to_owned() })
+    Block::Table(Table { columns, rows, empty: tr(W::NoServices).to_owned() })
 }
 
-/// Whether a Service belongs to the cluster itself.
-fn is_of_cluster(service: &Service) -> bool {
-    service.metadata.namespace == NS_KUBE_SYSTEM || is_api(service)
+fn is_system_service(service: &Service) -> bool {
+    service.metadata.namespace == NS_KUBE_SYSTEM || is_api_service(service)
 }
 
-/// Whether it is the Service of the API servers.
-fn is_api(service: &Service) -> bool {
+fn is_api_service(service: &Service) -> bool {
     service.metadata.namespace == "default" && service.metadata.name == "kubernetes"
 }
 
-/// How many nodes have a Service's rules as they should be.
-fn freshness(scene: &Scene<'_>, service: &ObjectKey) -> Text {
-    let states: Vec<(Str, Rules)> = nodes_rules(scene, service);
-    let fresh = states.iter().filter(|(_, rules)| matches!(rules, Rules::Fresh(_))).count();
-    let stale = states.iter().filter(|(_, rules)| rules.is_wrong()).count();
+/// Summarizes how many nodes have up-to-date rules for a Service.
+fn rule_sync_summary(cx: &ViewContext<'_>, service: &ObjectKey) -> Text {
+    let states: Vec<(Str, ProxyRuleState)> = rule_states_by_node(cx, service);
+    let fresh =
+        states.iter().filter(|(_, rules)| matches!(rules, ProxyRuleState::Fresh(_))).count();
+    let stale = states.iter().filter(|(_, rules)| rules.is_out_of_sync()).count();
     let args = [("fresh", fresh.to_string()), ("stale", stale.to_string())];
-    let (role, words) =
+    let (role, key) =
         if stale == 0 { (Role::Good, W::AllFresh) } else { (Role::Warning, W::Cells) };
-    Text::state(role, words.fill(scene.lang, &args), scene.ascii)
+    Text::state(role, key.fill(cx.lang, &args), cx.ascii)
 }
 
-fn service_row(scene: &Scene<'_>, service: &Service, is_judged: bool) -> Row {
+fn service_row(cx: &ViewContext<'_>, service: &Service, checks_rules: bool) -> PageRow {
     let key = service.metadata.key();
-    let ends = endpoints(scene, &key);
-    let ready = ends.iter().filter(|end| end.conditions.ready).count();
+    let endpoints = service_endpoints(cx, &key);
+    let ready = endpoints.iter().filter(|endpoint| endpoint.conditions.ready).count();
     let role = if ready == 0 { Role::Bad } else { Role::Plain };
-    let rules = if is_judged {
-        freshness(scene, &key)
+    let rules = if checks_rules {
+        rule_sync_summary(cx, &key)
     } else {
-        Text::new(Role::Faint, W::WhenOpened.text(scene.lang))
+        Text::new(Role::Faint, W::WhenOpened.text(cx.lang))
     };
-    let counts = scene.seen.metrics.requests.get(&key);
-    let (won, lost) = counts.map_or((0, 0), |counts| (counts.served, counts.lost()));
+    let counts = cx.seen.metrics.requests.get(&key);
+    let (served, lost) = counts.map_or((0, 0), |counts| (counts.served, counts.lost()));
     let lost_role = if lost == 0 { Role::Plain } else { Role::Bad };
     let cells = vec![
-        Text::new(Role::Strong, shown(&key)),
+        Text::new(Role::Strong, display_key(&key)),
         Text::plain(service.spec.cluster_ip.as_str()),
-        Text::new(role, format!("{ready}/{}", ends.len())),
+        Text::new(role, format!("{ready}/{}", endpoints.len())),
         rules,
-        Text::plain(number_format::count(scene.lang, won)),
-        Text::new(lost_role, number_format::count(scene.lang, lost)),
+        Text::plain(number_format::count(cx.lang, served)),
+        Text::new(lost_role, number_format::count(cx.lang, lost)),
     ];
     row(Target::Object(Kind::Service, key), cells)
 }
 
-/// Whether the diagram leaves something out, since there are several clients. Their table then
-/// comes first, with the path of each.
-fn has_paths(scene: &Scene<'_>) -> bool {
-    let mut known = scene.seen.metrics.clients.keys().filter_map(|name| scene.seen.ways.of(name));
-    known.nth(1).is_some()
+/// Whether there are several clients, which the diagram cannot all show. The client table then comes first
+/// and includes each path.
+fn has_paths(cx: &ViewContext<'_>) -> bool {
+    let mut paths = cx.seen.metrics.clients.keys().filter_map(|name| cx.seen.ways.of(name));
+    paths.nth(1).is_some()
 }
 
-/// Requests by client, with the reasons of the lost ones.
-fn clients(scene: &Scene<'_>) -> Block {
-    let word = |key: W| key.text(scene.lang);
-    let has_paths = has_paths(scene);
+/// Builds a table of request counts and loss reasons per client.
+fn client_table(cx: &ViewContext<'_>) -> Block {
+    let tr = |key: W| key.text(cx.lang);
+    let has_paths = has_paths(cx);
     let mut columns = vec![
-        column(word(W::Client), Tier::Small, 12, 0),
-        numbers(word(W::Won), Tier::Small, 6),
-        numbers(word(W::Lost), Tier::Small, 6),
-        numbers(word(W::Share), Tier::Normal, 8),
-        column(word(W::Why), Tier::Small, 16, 1),
+        column(tr(W::Client), SizeTier::Small, 12, 0),
+        numeric_column(tr(W::Won), SizeTier::Small, 6),
+        numeric_column(tr(W::Lost), SizeTier::Small, 6),
+        numeric_column(tr(W::Share), SizeTier::Normal, 8),
+        column(tr(W::Why), SizeTier::Small, 16, 1),
     ];
     if has_paths {
-        columns.iter_mut().skip(3).for_each(|column| column.from = Tier::Wide);
-        columns.insert(1, column(Arrival::Now.text(scene.lang), Tier::Small, 16, 0));
+        columns.iter_mut().skip(3).for_each(|column| column.from = SizeTier::Wide);
+        columns.insert(1, column(Arrival::Now.text(cx.lang), SizeTier::Small, 16, 0));
     }
-    let clients = scene.seen.metrics.clients.iter();
+    let clients = cx.seen.metrics.clients.iter();
     let rows = clients.map(|(name, counts)| {
         let target = Some(Target::Named(name.to_string()));
         let lost_role = if counts.lost() == 0 { Role::Plain } else { Role::Bad };
-        let share = share(scene.lang, counts.availability());
+        let share = format_percent(cx.lang, counts.availability());
         let mut cells = vec![
-            Text::new(Role::Strong, client_name(scene.lang, name)),
-            Text::plain(number_format::count(scene.lang, counts.served)),
-            Text::new(lost_role, number_format::count(scene.lang, counts.lost())),
+            Text::new(Role::Strong, client_name(cx.lang, name)),
+            Text::plain(number_format::count(cx.lang, counts.served)),
+            Text::new(lost_role, number_format::count(cx.lang, counts.lost())),
             Text::plain(share),
-            Text::plain(reasons(scene, counts)),
+            Text::plain(format_loss_reasons(cx, counts)),
         ];
         if has_paths {
-            let stopped = || Text::new(Role::Faint, Arrival::Stopped.text(scene.lang));
+            let stopped = || Text::new(Role::Faint, Arrival::Stopped.text(cx.lang));
             cells.insert(
                 1,
-                traffic_state::current(scene, name).map_or_else(stopped, traffic_state::path),
+                traffic_state::current_request(cx, name)
+                    .map_or_else(stopped, traffic_state::format_path),
             );
         }
-        Row { target, cells, now: false }
+        PageRow { target, cells, now: false }
     });
-    Block::Table(Table { columns, rows: rows.collect(), empty: word(W::NoRequests).to_owned() })
+    Block::Table(Table { columns, rows: rows.collect(), empty: tr(W::NoRequests).to_owned() })
 }
 
-/// What led requests from outside to Services.
-fn doors(scene: &Scene<'_>) -> &'static str {
-    let mut led = scene.seen.metrics.ways.keys().map(|(_, (kind, _), _)| *kind);
-    if led.any(|kind| kind == HTTP_ROUTE) { "Ingress, Gateway API" } else { "Ingress" }
+/// Names the APIs that routed external requests to Services.
+fn ingress_heading(cx: &ViewContext<'_>) -> &'static str {
+    let mut kinds = cx.seen.metrics.ways.keys().map(|(_, (kind, _), _)| *kind);
+    if kinds.any(|kind| kind == HTTP_ROUTE) { "Ingress, Gateway API" } else { "Ingress" }
 }
 
-/// The ways through ingress controllers: host and path, Ingress or route, Service; the pods stand with the
-/// Service.
-fn ways(scene: &Scene<'_>) -> Block {
-    let word = |key: W| key.text(scene.lang);
+/// Builds a table of ingress routes: host and path, Ingress or route, and Service. Pods are listed under
+/// their Service.
+fn ingress_table(cx: &ViewContext<'_>) -> Block {
+    let tr = |key: W| key.text(cx.lang);
     let columns = vec![
-        column(word(W::Address), Tier::Small, 16, 1),
-        column(doors(scene), Tier::Normal, 10, 0),
-        column(word(W::Service), Tier::Small, 12, 0),
-        numbers(word(W::Won), Tier::Small, 6),
-        numbers(word(W::Lost), Tier::Small, 6),
+        column(tr(W::Address), SizeTier::Small, 16, 1),
+        column(ingress_heading(cx), SizeTier::Normal, 10, 0),
+        column(tr(W::Service), SizeTier::Small, 12, 0),
+        numeric_column(tr(W::Won), SizeTier::Small, 6),
+        numeric_column(tr(W::Lost), SizeTier::Small, 6),
     ];
-    let rows = scene.seen.metrics.ways.iter().map(|((rule, (_, by), service), counts)| {
+    let rows = cx.seen.metrics.ways.iter().map(|((rule, (_, route), service), counts)| {
         let lost_role = if counts.lost() == 0 { Role::Plain } else { Role::Bad };
-        let rule = if rule.is_empty() { word(W::EveryOther) } else { rule.as_str() };
+        let rule = if rule.is_empty() { tr(W::EveryOther) } else { rule.as_str() };
         let cells = vec![
             Text::new(Role::Strong, rule),
-            Text::plain(shown(by)),
-            Text::plain(shown(service)),
-            Text::plain(number_format::count(scene.lang, counts.served)),
-            Text::new(lost_role, number_format::count(scene.lang, counts.lost())),
+            Text::plain(display_key(route)),
+            Text::plain(display_key(service)),
+            Text::plain(number_format::count(cx.lang, counts.served)),
+            Text::new(lost_role, number_format::count(cx.lang, counts.lost())),
         ];
         row(Target::Object(Kind::Service, service.clone()), cells)
     });
@@ -255,201 +257,209 @@ fn ways(scene: &Scene<'_>) -> Block {
 }
 
 /// Why requests were lost: `yanıt gelmedi: 12, …`.
-fn reasons(scene: &Scene<'_>, counts: &RequestCounts) -> String {
-    let one = counts.lost.iter().map(|(why, count)| {
+fn format_loss_reasons(cx: &ViewContext<'_>, counts: &RequestCounts) -> String {
+    let parts = counts.lost.iter().map(|(reason, count)| {
         format!(
             "{}: {}",
-            lost_words(lost_name(*why), scene.lang),
-            number_format::count(scene.lang, *count)
+            lost_words(lost_name(*reason), cx.lang),
+            number_format::count(cx.lang, *count)
         )
     });
-    one.collect::<Vec<_>>().join(", ")
+    parts.collect::<Vec<_>>().join(", ")
 }
 
 /// A Service's endpoints and its rules on the nodes.
-fn one(scene: &Scene<'_>, key: &ObjectKey) -> Vec<Block> {
-    let args = [("service", shown(key))];
+fn service_blocks(cx: &ViewContext<'_>, key: &ObjectKey) -> Vec<Block> {
+    let args = [("service", display_key(key))];
     vec![
-        heading(W::Endpoints.fill(scene.lang, &args)),
-        endpoint_table(scene, key),
-        heading(W::RulesOf.fill(scene.lang, &args)),
-        rules_table(scene, key),
+        heading(W::Endpoints.fill(cx.lang, &args)),
+        endpoint_table(cx, key),
+        heading(W::RulesOf.fill(cx.lang, &args)),
+        rules_table(cx, key),
     ]
 }
 
-/// The endpoints as they are stored.
-fn endpoints<'a>(scene: &Scene<'a>, service: &ObjectKey) -> Vec<&'a Endpoint> {
-    scene.seen.model.slices_of(service).into_iter().flat_map(|slice| &slice.endpoints).collect()
+fn service_endpoints<'a>(cx: &ViewContext<'a>, service: &ObjectKey) -> Vec<&'a Endpoint> {
+    cx.seen.model.slices_of(service).into_iter().flat_map(|slice| &slice.endpoints).collect()
 }
 
-fn pod_of(end: &Endpoint) -> Option<ObjectKey> {
-    end.target_ref.as_ref().map(|pod| pod.key())
+fn endpoint_pod(endpoint: &Endpoint) -> Option<ObjectKey> {
+    endpoint.target_ref.as_ref().map(|pod| pod.key())
 }
 
-fn endpoint_table(scene: &Scene<'_>, service: &ObjectKey) -> Block {
-    let word = |key: W| key.text(scene.lang);
+fn endpoint_table(cx: &ViewContext<'_>, service: &ObjectKey) -> Block {
+    let tr = |key: W| key.text(cx.lang);
     let columns = vec![
-        column(word(W::Pod), Tier::Small, 16, 1),
-        column(word(W::Address), Tier::Normal, 12, 0),
-        column(word(W::Node), Tier::Small, 6, 0),
-        column(word(W::State), Tier::Small, 12, 0),
-        numbers(word(W::Won), Tier::Normal, 6),
+        column(tr(W::Pod), SizeTier::Small, 16, 1),
+        column(tr(W::Address), SizeTier::Normal, 12, 0),
+        column(tr(W::Node), SizeTier::Small, 6, 0),
+        column(tr(W::State), SizeTier::Small, 12, 0),
+        numeric_column(tr(W::Won), SizeTier::Normal, 6),
     ];
-    let served = scene.seen.metrics.served_by.get(service);
-    let rows = endpoints(scene, service).into_iter().map(|end| {
-        let conditions = end.conditions;
-        let mut words = Vec::new();
-        words.extend(conditions.ready.then_some("ready"));
-        words.extend((conditions.serving && !conditions.ready).then_some("serving"));
-        words.extend(conditions.terminating.then_some("terminating"));
-        let (role, words) = match words.as_slice() {
+    let served = cx.seen.metrics.served_by.get(service);
+    let rows = service_endpoints(cx, service).into_iter().map(|endpoint| {
+        let conditions = endpoint.conditions;
+        let mut labels = Vec::new();
+        labels.extend(conditions.ready.then_some("ready"));
+        labels.extend((conditions.serving && !conditions.ready).then_some("serving"));
+        labels.extend(conditions.terminating.then_some("terminating"));
+        let (role, label) = match labels.as_slice() {
             [] => (Role::Bad, "not ready".to_owned()),
-            _ if conditions.terminating => (Role::Starting, words.join(", ")),
-            _ => (Role::Good, words.join(", ")),
+            _ if conditions.terminating => (Role::Starting, labels.join(", ")),
+            _ => (Role::Good, labels.join(", ")),
         };
-        let pod = pod_of(end);
-        let own = served.zip(pod.as_ref()).and_then(|(served, pod)| served.get(&pod.name));
-        let own = own.copied().unwrap_or_default();
+        let pod = endpoint_pod(endpoint);
+        let count = served.zip(pod.as_ref()).and_then(|(served, pod)| served.get(&pod.name));
+        let count = count.copied().unwrap_or_default();
         let cells = vec![
-            Text::plain(pod.as_ref().map(shown).unwrap_or_default()),
-            Text::plain(end.addresses.first().map(Str::as_str).unwrap_or_default()),
-            Text::plain(end.node_name.as_str()),
-            Text::state(role, words, scene.ascii),
-            Text::plain(number_format::count(scene.lang, own)),
+            Text::plain(pod.as_ref().map(display_key).unwrap_or_default()),
+            Text::plain(endpoint.addresses.first().map(Str::as_str).unwrap_or_default()),
+            Text::plain(endpoint.node_name.as_str()),
+            Text::state(role, label, cx.ascii),
+            Text::plain(number_format::count(cx.lang, count)),
         ];
-        Row { target: pod.map(|pod| Target::Object(Kind::Pod, pod)), cells, now: false }
+        PageRow { target: pod.map(|pod| Target::Object(Kind::Pod, pod)), cells, now: false }
     });
-    Block::Table(Table { columns, rows: rows.collect(), empty: word(W::NoEndpoints).to_owned() })
+    Block::Table(Table { columns, rows: rows.collect(), empty: tr(W::NoEndpoints).to_owned() })
 }
 
-/// A node's rules of one Service against the truth.
+/// The state of a node's proxy rules for one Service, compared with the ready pods.
 #[derive(Clone)]
-enum Rules {
-    /// They lead to the ready pods, and to them only.
+enum ProxyRuleState {
+    /// The rules route to exactly the ready pods.
     Fresh(usize),
-    /// They lead to pods that are not ready; with how many good ones there are.
+    /// The rules route to these unready pods, in addition to this many ready ones.
     Stale(Vec<ObjectKey>, usize),
-    /// They miss ready pods.
+    /// The rules omit some ready pods.
     Behind(usize, usize),
-    /// There are none.
+    /// The node has no rules for the Service.
     None,
-    /// The machine is off, and its kernel with it.
+    /// The machine is powered off.
     Off,
 }
 
-impl Rules {
-    fn is_wrong(&self) -> bool {
+impl ProxyRuleState {
+    fn is_out_of_sync(&self) -> bool {
         match self {
-            Rules::Stale(..) | Rules::Behind(..) => true,
-            Rules::Fresh(_) | Rules::None | Rules::Off => false,
+            ProxyRuleState::Stale(..) | ProxyRuleState::Behind(..) => true,
+            ProxyRuleState::Fresh(_) | ProxyRuleState::None | ProxyRuleState::Off => false,
         }
     }
 }
 
-/// The endpoints that rules use: the ready ones; without any, those that end and still serve.
-fn used(rules: &ServiceRules) -> Vec<ObjectKey> {
-    let all = || rules.slices.iter().flat_map(|slice| &slice.endpoints);
-    let ready: Vec<ObjectKey> =
-        all().filter(|end| end.conditions.ready).filter_map(pod_of).collect();
+/// The pods that the rules route to: the ready ones or, if there are none, the terminating ones that are
+/// still serving.
+fn backend_pods(rules: &ServiceRules) -> Vec<ObjectKey> {
+    let all_endpoints = || rules.slices.iter().flat_map(|slice| &slice.endpoints);
+    let ready: Vec<ObjectKey> = all_endpoints()
+        .filter(|endpoint| endpoint.conditions.ready)
+        .filter_map(endpoint_pod)
+        .collect();
     if !ready.is_empty() {
         return ready;
     }
-    let ending = all().filter(|end| end.conditions.serving && end.conditions.terminating);
-    ending.filter_map(pod_of).collect()
+    let terminating = all_endpoints()
+        .filter(|endpoint| endpoint.conditions.serving && endpoint.conditions.terminating);
+    terminating.filter_map(endpoint_pod).collect()
 }
 
-/// Every node's rules of a Service.
-fn nodes_rules(scene: &Scene<'_>, service: &ObjectKey) -> Vec<(Str, Rules)> {
-    let model = &scene.seen.model;
-    let ready: OrderedSet<ObjectKey> = endpoints(scene, service)
+fn rule_states_by_node(cx: &ViewContext<'_>, service: &ObjectKey) -> Vec<(Str, ProxyRuleState)> {
+    let model = &cx.seen.model;
+    let ready: OrderedSet<ObjectKey> = service_endpoints(cx, service)
         .into_iter()
-        .filter(|end| end.conditions.ready)
-        .filter_map(pod_of)
+        .filter(|endpoint| endpoint.conditions.ready)
+        .filter_map(endpoint_pod)
         .collect();
-    let sim = scene.run.sim();
-    // Nodes that have heard the same share their rules, which are then judged once.
-    let mut last: Option<(&ServiceRules, Rules)> = None;
-    let on = |node: &ObjectKey| {
+    let sim = cx.run.sim();
+    // Nodes that received the same updates share their rules, so check those only once.
+    let mut last: Option<(&ServiceRules, ProxyRuleState)> = None;
+    let state_on = |node: &ObjectKey| {
         let node = &node.name;
-        let is_off = sim.world().runtime_of(node).map(|slot| sim.state(slot));
-        let stands = match (sim.world().rules_on(node, service), &last) {
-            _ if is_off == Some(ActorState::Crashed) => Rules::Off,
-            (None, _) => Rules::None,
-            (Some(rules), Some((known, stands))) if std::ptr::eq(rules, *known) => stands.clone(),
-            (Some(rules), _) => last.insert((rules, judged(scene, rules, &ready))).1.clone(),
+        let host_state = sim.world().runtime_of(node).map(|slot| sim.state(slot));
+        let state = match (sim.world().rules_on(node, service), &last) {
+            _ if host_state == Some(ActorState::Crashed) => ProxyRuleState::Off,
+            (None, _) => ProxyRuleState::None,
+            (Some(rules), Some((previous, state))) if std::ptr::eq(rules, *previous) => {
+                state.clone()
+            }
+            (Some(rules), _) => last.insert((rules, check_rules(cx, rules, &ready))).1.clone(),
         };
-        (node.clone(), stands)
+        (node.clone(), state)
     };
-    model.keys(Kind::Node).map(on).collect()
+    model.keys(Kind::Node).map(state_on).collect()
 }
 
-/// How rules stand against the pods that are ready.
-fn judged(scene: &Scene<'_>, rules: &ServiceRules, ready: &OrderedSet<ObjectKey>) -> Rules {
-    let used = used(rules);
-    let is_ready = |pod: &ObjectKey| match scene.seen.model.get(Kind::Pod, pod) {
+/// Compares proxy rules with the ready pods.
+fn check_rules(
+    cx: &ViewContext<'_>,
+    rules: &ServiceRules,
+    ready: &OrderedSet<ObjectKey>,
+) -> ProxyRuleState {
+    let backends = backend_pods(rules);
+    let is_ready = |pod: &ObjectKey| match cx.seen.model.get(Kind::Pod, pod) {
         Some(Object::Pod(pod)) => pod.is_ready(),
         Some(_) | None => false,
     };
-    let stale: Vec<ObjectKey> = used.iter().filter(|pod| !is_ready(pod)).cloned().collect();
-    // Addresses that belong to no pod, as those of the API servers, are as good as their slice says.
-    let ends = rules.slices.iter().flat_map(|slice| &slice.endpoints);
-    let others = ends.filter(|end| end.conditions.ready && pod_of(end).is_none()).count();
-    let good = used.len() - stale.len() + others;
-    let missing = ready.iter().filter(|pod| !used.contains(pod)).count();
+    let stale: Vec<ObjectKey> = backends.iter().filter(|pod| !is_ready(pod)).cloned().collect();
+    // For addresses without a pod, such as the API servers', trust the slice's ready condition.
+    let endpoints = rules.slices.iter().flat_map(|slice| &slice.endpoints);
+    let others = endpoints
+        .filter(|endpoint| endpoint.conditions.ready && endpoint_pod(endpoint).is_none())
+        .count();
+    let good = backends.len() - stale.len() + others;
+    let missing = ready.iter().filter(|pod| !backends.contains(pod)).count();
     match (stale.is_empty(), missing) {
-        (false, _) => Rules::Stale(stale, good),
-        (true, 0) => Rules::Fresh(good),
-        (true, missing) => Rules::Behind(good, missing),
+        (false, _) => ProxyRuleState::Stale(stale, good),
+        (true, 0) => ProxyRuleState::Fresh(good),
+        (true, missing) => ProxyRuleState::Behind(good, missing),
     }
 }
 
-fn rules_table(scene: &Scene<'_>, service: &ObjectKey) -> Block {
-    let word = |key: W| key.text(scene.lang);
+fn rules_table(cx: &ViewContext<'_>, service: &ObjectKey) -> Block {
+    let tr = |key: W| key.text(cx.lang);
     let columns = vec![
-        column(word(W::Node), Tier::Small, 8, 0),
-        column(word(W::State), Tier::Small, 12, 0),
-        column(word(W::LeadsTo), Tier::Small, 16, 1),
+        column(tr(W::Node), SizeTier::Small, 8, 0),
+        column(tr(W::State), SizeTier::Small, 12, 0),
+        column(tr(W::LeadsTo), SizeTier::Small, 16, 1),
     ];
-    let nodes = nodes_rules(scene, service);
+    let nodes = rule_states_by_node(cx, service);
     let many = nodes.len() > NODES_MAX;
-    let told = nodes.iter().filter(|(_, rules)| !many || !matches!(rules, Rules::Fresh(_)));
-    let mut rows: Vec<Row> = told.map(|(node, rules)| rules_row(scene, node, rules)).collect();
+    let listed =
+        nodes.iter().filter(|(_, rules)| !many || !matches!(rules, ProxyRuleState::Fresh(_)));
+    let mut rows: Vec<PageRow> = listed.map(|(node, rules)| rules_row(cx, node, rules)).collect();
     if nodes.len() > rows.len() {
         let args = [("count", (nodes.len() - rows.len()).to_string())];
-        let text = Text::new(Role::Faint, W::More.fill(scene.lang, &args));
-        rows.push(Row { target: None, cells: vec![text], now: false });
+        let text = Text::new(Role::Faint, W::More.fill(cx.lang, &args));
+        rows.push(PageRow { target: None, cells: vec![text], now: false });
     }
     Block::Table(Table { columns, rows, empty: String::new() })
 }
 
-fn rules_row(scene: &Scene<'_>, node: &Str, rules: &Rules) -> Row {
+fn rules_row(cx: &ViewContext<'_>, node: &Str, rules: &ProxyRuleState) -> PageRow {
     let (role, key) = match rules {
-        Rules::Fresh(_) => (Role::Good, W::Fresh),
-        Rules::Stale(..) => (Role::Warning, W::Stale),
-        Rules::Behind(..) => (Role::Starting, W::Behind),
-        Rules::None => (Role::Waiting, W::None),
-        Rules::Off => (Role::Bad, W::Off),
+        ProxyRuleState::Fresh(_) => (Role::Good, W::Fresh),
+        ProxyRuleState::Stale(..) => (Role::Warning, W::Stale),
+        ProxyRuleState::Behind(..) => (Role::Starting, W::Behind),
+        ProxyRuleState::None => (Role::Waiting, W::None),
+        ProxyRuleState::Off => (Role::Bad, W::Off),
     };
-    let leads = match rules {
-        Rules::Fresh(good) => number(good),
-        Rules::Behind(good, missing) => Text::plain(format!("{good}/{}", good + missing)),
-        Rules::Stale(stale, good) => stale.iter().fold(number(good), |text, pod| {
+    let backends = match rules {
+        ProxyRuleState::Fresh(good) => number_text(good),
+        ProxyRuleState::Behind(good, missing) => Text::plain(format!("{good}/{}", good + missing)),
+        ProxyRuleState::Stale(stale, good) => stale.iter().fold(number_text(good), |text, pod| {
             let text = text.and(Role::Plain, " + ");
-            text.and(Role::Warning, W::StaleEnd.fill(scene.lang, &[("pod", shown(pod))]))
+            text.and(Role::Warning, W::StaleEnd.fill(cx.lang, &[("pod", display_key(pod))]))
         }),
-        Rules::None | Rules::Off => Text::default(),
+        ProxyRuleState::None | ProxyRuleState::Off => Text::default(),
     };
-    let proxy = scene.seen.directory.machine(node).and_then(|machine| {
+    let proxy = cx.seen.directory.machine(node).and_then(|machine| {
         let is_proxy = |slot: &&crate::kernel::Slot| {
-            matches!(scene.seen.directory.role(**slot), Some(Seat::Proxy(_)))
+            matches!(cx.seen.directory.role(**slot), Some(Seat::Proxy(_)))
         };
         machine.slots.iter().find(is_proxy).copied()
     });
     let target = proxy.map(Target::Process);
-    let cells = vec![
-        Text::plain(node.as_str()),
-        Text::state(role, key.text(scene.lang), scene.ascii),
-        leads,
-    ];
-    Row { target, cells, now: false }
+    let cells =
+        vec![Text::plain(node.as_str()), Text::state(role, key.text(cx.lang), cx.ascii), backends];
+    PageRow { target, cells, now: false }
 }

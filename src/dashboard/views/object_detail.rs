@@ -7,8 +7,8 @@ use crate::api::Kind;
 use crate::api::Object;
 use crate::api::ObjectKey;
 use crate::api::Time;
-use crate::dashboard::page_model::{Block, Page, Role, Table, Target, Text, Tier};
-use crate::dashboard::view_context::Scene;
+use crate::dashboard::page_model::{Block, Page, Role, SizeTier, Table, Target, Text};
+use crate::dashboard::view_context::ViewContext;
 use crate::kernel::SimTime;
 use crate::narration::fact_sentence;
 use crate::narration::number_format;
@@ -18,80 +18,79 @@ use crate::texts::dashboard::views::objects::ObjectWords as W;
 
 use super::object_table;
 use super::objects::ROWS_MAX;
-use super::shared_helpers::{age, column, pod_state, row};
+use super::shared_helpers::{column, format_age, pod_state, row};
 
-/// The page of one object.
-pub(super) fn page(scene: &Scene<'_>, kind: Kind, key: &ObjectKey) -> Page {
+pub(super) fn page(cx: &ViewContext<'_>, kind: Kind, key: &ObjectKey) -> Page {
     let title = Text::new(Role::Strong, fact_sentence::object(kind, key));
     let mut blocks = Vec::new();
-    match scene.seen.model.get(kind, key) {
+    match cx.seen.model.get(kind, key) {
         Some(object) => {
-            blocks.push(Block::Pairs(pairs(scene, object)));
-            blocks.extend(owner(scene, object));
-            blocks.extend(owned(scene, kind, object));
-            blocks.extend(conditions(scene, object));
-            blocks.extend(events(scene, kind, key));
-            blocks.extend(raw(scene, object));
+            blocks.push(Block::Pairs(summary_fields(cx, object)));
+            blocks.extend(owner_block(cx, object));
+            blocks.extend(dependent_blocks(cx, kind, object));
+            blocks.extend(condition_blocks(cx, object));
+            blocks.extend(event_blocks(cx, kind, key));
+            blocks.extend(yaml_blocks(cx, object));
         }
         None => {
-            let text = Text::state(Role::Unknown, W::Gone.text(scene.lang), scene.ascii);
+            let text = Text::state(Role::Unknown, W::Gone.text(cx.lang), cx.ascii);
             blocks.push(Block::Prose(vec![text]));
-            blocks.extend(events(scene, kind, key));
+            blocks.extend(event_blocks(cx, kind, key));
         }
     }
     Page { title, blocks }
 }
 
-/// One object as YAML, and nothing else: it has the whole room.
-pub(super) fn raw_page(scene: &Scene<'_>, kind: Kind, key: &ObjectKey) -> Page {
-    let Some(object) = scene.seen.model.get(kind, key) else { return page(scene, kind, key) };
+/// A page that shows only the object's YAML.
+pub(super) fn yaml_page(cx: &ViewContext<'_>, kind: Kind, key: &ObjectKey) -> Page {
+    let Some(object) = cx.seen.model.get(kind, key) else { return page(cx, kind, key) };
     let title = Text::new(Role::Strong, fact_sentence::object(kind, key));
-    let title = title.and(Role::Faint, format!("  {}", W::Raw.text(scene.lang)));
-    let raw = raw(scene, object).into_iter().filter(|block| matches!(block, Block::Prose(_)));
+    let title = title.and(Role::Faint, format!("  {}", W::Raw.text(cx.lang)));
+    let raw = yaml_blocks(cx, object).into_iter().filter(|block| matches!(block, Block::Prose(_)));
     Page { title, blocks: raw.collect() }
 }
 
-fn pairs(scene: &Scene<'_>, object: &Object) -> Vec<(String, Text)> {
-    let (lang, meta) = (scene.lang, object.meta());
+fn summary_fields(cx: &ViewContext<'_>, object: &Object) -> Vec<(String, Text)> {
+    let (lang, meta) = (cx.lang, object.meta());
     let mut pairs = Vec::new();
     if let Object::Pod(pod) = object {
-        let (role, word) = pod_state(pod, &scene.seen.model);
+        let (role, status) = pod_state(pod, &cx.seen.model);
         let label = W::Status.text(lang).to_owned();
-        pairs.push((label, Text::state(role, word, scene.ascii)));
+        pairs.push((label, Text::state(role, status, cx.ascii)));
     }
-    let rows = object_state::rows(object, &scene.seen.model, lang);
+    let rows = object_state::rows(object, &cx.seen.model, lang);
     pairs.extend(rows.into_iter().map(|(label, value)| (label.to_owned(), Text::plain(value))));
-    let mut put =
+    let mut push =
         |key: W, value: String| pairs.push((key.text(lang).to_owned(), Text::plain(value)));
     if !meta.labels.is_empty() {
         let labels: Vec<String> =
             meta.labels.iter().map(|(key, value)| format!("{key}={value}")).collect();
-        put(W::Labels, labels.join(", "));
+        push(W::Labels, labels.join(", "));
     }
-    put(W::OwnAge, age(meta.creation_timestamp.map(|Time(at)| at), scene));
-    put(W::Uid, meta.uid.to_string());
-    if let Some((at, revision)) = scene.seen.model.changed(object.kind(), &meta.key()) {
-        put(W::Revision, revision.to_string());
-        put(W::LastChange, number_format::moment(lang, at));
+    push(W::OwnAge, format_age(meta.creation_timestamp.map(|Time(at)| at), cx));
+    push(W::Uid, meta.uid.to_string());
+    if let Some((at, revision)) = cx.seen.model.changed(object.kind(), &meta.key()) {
+        push(W::Revision, revision.to_string());
+        push(W::LastChange, number_format::moment(lang, at));
     }
     pairs
 }
 
-/// The controlling owner, to open.
-fn owner(scene: &Scene<'_>, object: &Object) -> Option<Block> {
+/// A link to the controlling owner.
+fn owner_block(cx: &ViewContext<'_>, object: &Object) -> Option<Block> {
     let meta = object.meta();
     let owner = meta.controller()?;
     let key = ObjectKey::new(meta.namespace.clone(), owner.name.clone());
     let name = Text::plain(fact_sentence::object(owner.kind, &key));
-    let columns = vec![column(W::Owner.text(scene.lang), Tier::Small, 20, 1)];
+    let columns = vec![column(W::Owner.text(cx.lang), SizeTier::Small, 20, 1)];
     let rows = vec![row(Target::Object(owner.kind, key), vec![name])];
     Some(Block::Table(Table { columns, rows, empty: String::new() }))
 }
 
-/// The objects that this one controls (a node: its pods), to open.
-fn owned(scene: &Scene<'_>, kind: Kind, object: &Object) -> Vec<Block> {
-    let model = &scene.seen.model;
-    let below = if kind == Kind::Deployment {
+/// Links to the objects that this object controls or, for a node, to its pods.
+fn dependent_blocks(cx: &ViewContext<'_>, kind: Kind, object: &Object) -> Vec<Block> {
+    let model = &cx.seen.model;
+    let dependent_kind = if kind == Kind::Deployment {
         Kind::ReplicaSet
     } else if kind == Kind::Service {
         Kind::EndpointSlice
@@ -101,142 +100,140 @@ fn owned(scene: &Scene<'_>, kind: Kind, object: &Object) -> Vec<Block> {
         return Vec::new();
     };
     let uid = object.meta().uid;
-    let is_mine = |other: &&Object| {
+    let is_dependent = |other: &&Object| {
         kind == Kind::Node || other.meta().controller().is_some_and(|owner| owner.uid == uid)
     };
-    let near: Vec<&Object> = if below == Kind::Pod {
+    let candidates: Vec<&Object> = if dependent_kind == Kind::Pod {
         let pods = model.pods_of(kind, &object.key());
-        pods.iter().filter_map(|pod| model.get(below, &pod.metadata.key())).collect()
+        pods.iter().filter_map(|pod| model.get(dependent_kind, &pod.metadata.key())).collect()
     } else {
-        model.in_namespace(below, &object.meta().namespace).collect()
+        model.in_namespace(dependent_kind, &object.meta().namespace).collect()
     };
-    let rows = near.into_iter().filter(is_mine).take(ROWS_MAX);
-    let rows: Vec<_> = rows.map(|other| object_table::row_of(scene, other)).collect();
+    let rows = candidates.into_iter().filter(is_dependent).take(ROWS_MAX);
+    let rows: Vec<_> = rows.map(|other| object_table::object_row(cx, other)).collect();
     if rows.is_empty() {
         return Vec::new();
     }
-    let title = format!("{}: {}", W::Owned.text(scene.lang), below.name());
-    let columns = object_table::columns(scene, below);
+    let title = format!("{}: {}", W::Owned.text(cx.lang), dependent_kind.name());
+    let columns = object_table::columns(cx, dependent_kind);
     let table = Table { columns, rows, empty: String::new() };
     vec![Block::Heading(Text::new(Role::Title, title)), Block::Table(table)]
 }
 
-fn conditions(scene: &Scene<'_>, object: &Object) -> Vec<Block> {
-    let all = object.conditions().map_or(&[][..], |known| &known.0);
-    if all.is_empty() {
+fn condition_blocks(cx: &ViewContext<'_>, object: &Object) -> Vec<Block> {
+    let conditions = object.conditions().map_or(&[][..], |conditions| &conditions.0);
+    if conditions.is_empty() {
         return Vec::new();
     }
-    let word = |key: W| key.text(scene.lang);
+    let tr = |key: W| key.text(cx.lang);
     let columns = vec![
-        column(word(W::Condition), Tier::Small, 16, 0),
-        column(word(W::Status), Tier::Small, 7, 0),
-        column(word(W::Since), Tier::Normal, 6, 0),
-        column(word(W::Reason), Tier::Small, 12, 1),
-        column(word(W::Message), Tier::Wide, 12, 2),
+        column(tr(W::Condition), SizeTier::Small, 16, 0),
+        column(tr(W::Status), SizeTier::Small, 7, 0),
+        column(tr(W::Since), SizeTier::Normal, 6, 0),
+        column(tr(W::Reason), SizeTier::Small, 12, 1),
+        column(tr(W::Message), SizeTier::Wide, 12, 2),
     ];
-    let rows = all.iter().map(|it| {
-        let role = match it.status {
+    let rows = conditions.iter().map(|condition| {
+        let role = match condition.status {
             ConditionStatus::True => Role::Plain,
             ConditionStatus::False => Role::Warning,
             ConditionStatus::Unknown => Role::Unknown,
         };
         let cells = vec![
-            Text::plain(it.kind.as_str()),
-            Text::new(role, format!("{:?}", it.status)),
-            Text::plain(age(it.last_transition_time.map(|Time(at)| at), scene)),
-            Text::plain(it.reason.as_str()),
-            Text::plain(it.message.as_str()),
+            Text::plain(condition.kind.as_str()),
+            Text::new(role, format!("{:?}", condition.status)),
+            Text::plain(format_age(condition.last_transition_time.map(|Time(at)| at), cx)),
+            Text::plain(condition.reason.as_str()),
+            Text::plain(condition.message.as_str()),
         ];
-        crate::dashboard::page_model::Row { target: None, cells, now: false }
+        crate::dashboard::page_model::PageRow { target: None, cells, now: false }
     });
     let table = Table { columns, rows: rows.collect(), empty: String::new() };
-    vec![Block::Heading(Text::new(Role::Title, word(W::Conditions))), Block::Table(table)]
+    vec![Block::Heading(Text::new(Role::Title, tr(W::Conditions))), Block::Table(table)]
 }
 
 /// The Events about an object, the newest last.
-fn about<'s>(scene: &Scene<'s>, kind: Kind, key: &ObjectKey) -> Vec<&'s Event> {
-    let about =
-        scene.seen.model.of::<Event>().filter(|event| {
+fn events_about<'s>(cx: &ViewContext<'s>, kind: Kind, key: &ObjectKey) -> Vec<&'s Event> {
+    let events =
+        cx.seen.model.of::<Event>().filter(|event| {
             event.involved_object.kind == kind && event.involved_object.key() == *key
         });
-    let mut about: Vec<&Event> = about.collect();
-    about.sort_by_key(|event| event.last_timestamp);
-    about
+    let mut events: Vec<&Event> = events.collect();
+    events.sort_by_key(|event| event.last_timestamp);
+    events
 }
 
-/// The last Events about an object in a line each, for beside a list.
-pub(super) fn last_events(scene: &Scene<'_>, kind: Kind, key: &ObjectKey) -> Vec<Block> {
-    const LAST: usize = 5;
-    let about = about(scene, kind, key);
+/// The latest Events about an object, one per line, for the side panel of a list.
+pub(super) fn last_events(cx: &ViewContext<'_>, kind: Kind, key: &ObjectKey) -> Vec<Block> {
+    const EVENTS_MAX: usize = 5;
+    let events = events_about(cx, kind, key);
     let lines: Vec<Text> =
-        about.iter().rev().take(LAST).map(|event| event_line(scene, event, "")).collect();
+        events.iter().rev().take(EVENTS_MAX).map(|event| event_line(cx, event, "")).collect();
     if lines.is_empty() {
         return Vec::new();
     }
-    let title = Text::new(Role::Title, W::Events.text(scene.lang));
+    let title = Text::new(Role::Title, W::Events.text(cx.lang));
     vec![Block::Heading(title), Block::Prose(lines)]
 }
 
-/// An Event in a line; `whom` stands before what it says.
-fn event_line(scene: &Scene<'_>, event: &Event, whom: &str) -> Text {
+/// Formats an Event as one line, with `target` before the message.
+fn event_line(cx: &ViewContext<'_>, event: &Event, target: &str) -> Text {
     let role = if event.kind == EventType::Warning { Role::Warning } else { Role::Strong };
-    let age = age(seen_at(event), scene);
-    let text = format!("{}{whom}: {}", if whom.is_empty() { "" } else { " " }, event.message);
-    Text::new(Role::Faint, W::Ago.fill(scene.lang, &[("age", age.as_str())]))
+    let age = format_age(last_seen(event), cx);
+    let text = format!("{}{target}: {}", if target.is_empty() { "" } else { " " }, event.message);
+    Text::new(Role::Faint, W::Ago.fill(cx.lang, &[("age", age.as_str())]))
         .and(Role::Plain, " ")
         .and(role, event.reason.as_str())
         .and(Role::Plain, text)
 }
 
-/// When an Event was last seen.
-fn seen_at(event: &Event) -> Option<SimTime> {
+fn last_seen(event: &Event) -> Option<SimTime> {
     event.last_timestamp.or(event.metadata.creation_timestamp).map(|Time(at)| at)
 }
 
-/// The last Events of the whole cluster, the newest first; of a reason that many objects share, one
-/// speaks for all.
-pub(super) fn recent_events(scene: &Scene<'_>, most: usize) -> Vec<Text> {
-    let mut all: Vec<&Event> = scene.seen.model.of::<Event>().collect();
-    all.sort_by_key(|event| std::cmp::Reverse(seen_at(event)));
-    let mut alike: Vec<(&Event, usize)> = Vec::new();
-    for event in all {
-        let same = |(known, _): &&mut (&Event, usize)| {
-            known.reason == event.reason && known.involved_object.kind == event.involved_object.kind
+/// The cluster's latest Events, newest first. Events with the same reason and object kind are merged.
+pub(super) fn recent_events(cx: &ViewContext<'_>, max: usize) -> Vec<Text> {
+    let mut events: Vec<&Event> = cx.seen.model.of::<Event>().collect();
+    events.sort_by_key(|event| std::cmp::Reverse(last_seen(event)));
+    let mut groups: Vec<(&Event, usize)> = Vec::new();
+    for event in events {
+        let is_same_group = |(first, _): &&mut (&Event, usize)| {
+            first.reason == event.reason && first.involved_object.kind == event.involved_object.kind
         };
-        match alike.iter_mut().find(same) {
+        match groups.iter_mut().find(is_same_group) {
             Some((_, count)) => *count += 1,
-            None => alike.push((event, 1)),
+            None => groups.push((event, 1)),
         }
     }
     let line = |(event, count): &(&Event, usize)| {
-        let about = &event.involved_object;
-        let text = event_line(scene, event, &fact_sentence::object(about.kind, &about.key()));
+        let involved = &event.involved_object;
+        let text = event_line(cx, event, &fact_sentence::object(involved.kind, &involved.key()));
         if *count == 1 {
             return text;
         }
         let args = [("count", (count - 1).to_string())];
-        text.and(Role::Faint, format!(" ({})", W::Others.fill(scene.lang, &args)))
+        text.and(Role::Faint, format!(" ({})", W::Others.fill(cx.lang, &args)))
     };
-    alike.iter().take(most).map(line).collect()
+    groups.iter().take(max).map(line).collect()
 }
 
-fn events(scene: &Scene<'_>, kind: Kind, key: &ObjectKey) -> Vec<Block> {
-    let about = about(scene, kind, key);
-    let rows: Vec<_> = about
+fn event_blocks(cx: &ViewContext<'_>, kind: Kind, key: &ObjectKey) -> Vec<Block> {
+    let events = events_about(cx, kind, key);
+    let rows: Vec<_> = events
         .into_iter()
-        .map(|event| object_table::row_of(scene, &Object::Event(event.clone().into())))
+        .map(|event| object_table::object_row(cx, &Object::Event(event.clone().into())))
         .collect();
     if kind == Kind::Event {
         return Vec::new();
     }
-    let empty = W::NoEvents.text(scene.lang).to_owned();
-    let table = Table { columns: object_table::columns(scene, Kind::Event), rows, empty };
-    vec![Block::Heading(Text::new(Role::Title, W::Events.text(scene.lang))), Block::Table(table)]
+    let empty = W::NoEvents.text(cx.lang).to_owned();
+    let table = Table { columns: object_table::columns(cx, Kind::Event), rows, empty };
+    vec![Block::Heading(Text::new(Role::Title, W::Events.text(cx.lang))), Block::Table(table)]
 }
 
-/// The object as YAML, a paragraph a line.
-fn raw(scene: &Scene<'_>, object: &Object) -> Vec<Block> {
+/// Renders the object as YAML, one paragraph per line.
+fn yaml_blocks(cx: &ViewContext<'_>, object: &Object) -> Vec<Block> {
     let yaml = prova_protocol::yaml::to_string(&object.to_json());
     let lines = yaml.lines().map(|line| Text::new(Role::Plain, line)).collect();
-    vec![Block::Heading(Text::new(Role::Title, W::Raw.text(scene.lang))), Block::Prose(lines)]
+    vec![Block::Heading(Text::new(Role::Title, W::Raw.text(cx.lang))), Block::Prose(lines)]
 }

@@ -1,13 +1,13 @@
-//! The story of one object: what the components told each other about it, in a few arrows.
+//! A short sequence diagram of the messages that components exchanged about one object.
 //!
-//! It is made from the facts, which are all kept; single messages are forgotten within seconds.
+//! It is built from facts, which are all retained. Individual messages are discarded within seconds.
 //!
 //! Simplified: a fact does not name its writer, so the writer is the component that owns the changed
 //! field. A watch event is drawn, without a time, once its receiver has acted on it.
 
 use crate::api::{Kind, Object, ObjectKey, Str};
-use crate::dashboard::page_model::{Arrow, Block, Lanes, Link, Page, Role, Target, Text};
-use crate::dashboard::view_context::Scene;
+use crate::dashboard::page_model::{Block, ChainLink, LaneArrow, Lanes, Page, Role, Target, Text};
+use crate::dashboard::view_context::ViewContext;
 use crate::narration::fact_sentence::{field, object};
 use crate::narration::number_format;
 use crate::observe::{Change, Fact, FactFields, FactId, What};
@@ -15,23 +15,22 @@ use crate::texts::Key as _;
 use crate::texts::dashboard::views::object_story::Story as W;
 use crate::wire::Note;
 
-use super::headline::words;
-use super::shared_helpers::{first_said, said, told};
+use super::headline::text_without_icon;
+use super::shared_helpers::{fact_fields, fact_summary, fact_text};
 use super::system_objects::is_system;
 
-/// The name of the page with every message.
-pub(super) const EVERYTHING: &str = "all";
-/// The birth of a pod takes so many arrows.
+pub(super) const ALL_MESSAGES_PAGE: &str = "all";
+/// Enough arrows to show the startup of a pod.
 const ARROWS_MAX: usize = 6;
-/// So many of the last facts are read.
+/// The maximum number of recent facts to scan.
 const FACTS_MAX: usize = 50_000;
-/// Kinds that only keep the books of others.
-const BOOKKEEPING: [Kind; 5] =
+/// Kinds that only track the state of other objects.
+const BOOKKEEPING_KINDS: [Kind; 5] =
     [Kind::Event, Kind::Lease, Kind::EndpointSlice, Kind::ReplicaSet, Kind::ControllerRevision];
 
-/// Who takes part, in the order of the lanes.
+/// The participants of the diagram, in lane order.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
-enum Party {
+enum SequenceParty {
     User,
     Controller,
     Scheduler,
@@ -40,58 +39,62 @@ enum Party {
     Runtime,
 }
 
-struct Step {
+struct SequenceStep {
     /// None for a watch event.
     fact: Option<FactId>,
-    from: Party,
-    to: Party,
+    from: SequenceParty,
+    to: SequenceParty,
     label: String,
 }
 
 /// The last facts, the newest first.
-fn latest<'s>(scene: &Scene<'s>) -> impl Iterator<Item = (FactId, &'s Fact)> {
-    let facts = &scene.seen.facts;
+fn latest_facts<'s>(cx: &ViewContext<'s>) -> impl Iterator<Item = (FactId, &'s Fact)> {
+    let facts = &cx.seen.facts;
     let count = u32::try_from(facts.len()).unwrap_or(u32::MAX);
     (0..count).rev().take(FACTS_MAX).filter_map(|id| Some((FactId(id), facts.get(FactId(id))?)))
 }
 
-/// The selected object; else the user's object that was last changed, struck or refused.
-pub(super) fn subject(scene: &Scene<'_>) -> Option<(Kind, ObjectKey)> {
-    if let Some(Target::Object(kind, key)) = scene.chosen {
+/// The selected object, or else the last user object that was changed, faulted or denied.
+pub(super) fn focused_object(cx: &ViewContext<'_>) -> Option<(Kind, ObjectKey)> {
+    if let Some(Target::Object(kind, key)) = cx.chosen {
         return Some((*kind, key.clone()));
     }
-    latest(scene).find_map(|(id, fact)| match &fact.what {
+    latest_facts(cx).find_map(|(id, fact)| match &fact.what {
         What::Changed(change) => {
-            let is_own = !BOOKKEEPING.contains(&change.kind) && !is_system(&change.key);
-            // A workload's counts follow every change of a pod, which has more to tell.
-            let is_news = |one: &FactFields| {
-                !["deployment.progress", "object.changed", "object.columns"].contains(&one.what)
+            let is_user_object =
+                !BOOKKEEPING_KINDS.contains(&change.kind) && !is_system(&change.key);
+            // A workload's counts change after every pod change. Prefer the pod, which is more informative.
+            let is_notable = |fields: &FactFields| {
+                !["deployment.progress", "object.changed", "object.columns"].contains(&fields.what)
             };
-            (is_own && told(fact, scene).iter().any(is_news))
+            (is_user_object && fact_fields(fact, cx).iter().any(is_notable))
                 .then(|| (change.kind, change.key.clone()))
         }
         What::Noted(Note::Denied(denial)) => Some(denial.object.clone()),
         What::Noted(Note::Fault { .. }) => {
-            let mut nodes = scene.seen.model.keys(Kind::Node);
-            let struck = nodes.find(|node| scene.seen.facts.fault_on(&node.name) == Some(id));
-            struck.map(|node| (Kind::Node, node.clone()))
+            let mut nodes = cx.seen.model.keys(Kind::Node);
+            let faulted = nodes.find(|node| cx.seen.facts.fault_on(&node.name) == Some(id));
+            faulted.map(|node| (Kind::Node, node.clone()))
         }
         What::Noted(_) => None,
     })
 }
 
-/// The last arrows of the subject's story, and the way to every message.
-pub(super) fn page(scene: &Scene<'_>) -> Page {
-    let lang = scene.lang;
-    let mut steps = subject(scene).map(|(kind, key)| steps(scene, kind, &key)).unwrap_or_default();
+/// Shows the latest steps of the focused object, with a link to all messages.
+pub(super) fn page(cx: &ViewContext<'_>) -> Page {
+    let lang = cx.lang;
+    let mut steps =
+        focused_object(cx).map(|(kind, key)| object_steps(cx, kind, &key)).unwrap_or_default();
     let earlier = steps.drain(..steps.len().saturating_sub(ARROWS_MAX)).count();
-    let mut parties: Vec<&Party> = steps.iter().flat_map(|step| [&step.from, &step.to]).collect();
+    let mut parties: Vec<&SequenceParty> =
+        steps.iter().flat_map(|step| [&step.from, &step.to]).collect();
     parties.sort();
     parties.dedup();
-    let lane = |party: &Party| parties.iter().position(|one| *one == party).unwrap_or(0);
-    let arrow = |step: &Step| {
-        let at = step.fact.and_then(|id| scene.seen.facts.get(id)).map(|fact| fact.at);
-        Arrow {
+    let lane =
+        |party: &SequenceParty| parties.iter().position(|other| *other == party).unwrap_or(0);
+    let arrow = |step: &SequenceStep| {
+        let at = step.fact.and_then(|id| cx.seen.facts.get(id)).map(|fact| fact.at);
+        LaneArrow {
             target: step.fact.map(Target::Fact),
             at: at.map(|at| number_format::moment(lang, at)).unwrap_or_default(),
             from: lane(&step.from),
@@ -102,14 +105,14 @@ pub(super) fn page(scene: &Scene<'_>) -> Page {
             lit: false,
         }
     };
-    let story = if steps.is_empty() {
+    let diagram = if steps.is_empty() {
         Block::Prose(vec![Text::plain(W::Nothing.text(lang))])
     } else {
-        let lanes = parties.iter().map(|party| name(scene, party)).collect();
+        let lanes = parties.iter().map(|party| party_name(cx, party)).collect();
         Block::Lanes(Lanes { lanes, arrows: steps.iter().map(arrow).collect() })
     };
-    let everything = Link {
-        target: Some(Target::Named(EVERYTHING.to_owned())),
+    let all_link = ChainLink {
+        target: Some(Target::Named(ALL_MESSAGES_PAGE.to_owned())),
         depth: 0,
         at: String::new(),
         text: Text::new(Role::Faint, W::Everything.text(lang)),
@@ -118,182 +121,207 @@ pub(super) fn page(scene: &Scene<'_>) -> Page {
         0 => Text::default(),
         _ => Text::new(Role::Faint, W::LastSteps.text(lang)),
     };
-    Page { title, blocks: vec![story, Block::Chain(vec![everything])] }
+    Page { title, blocks: vec![diagram, Block::Chain(vec![all_link])] }
 }
 
-fn name(scene: &Scene<'_>, party: &Party) -> String {
+fn party_name(cx: &ViewContext<'_>, party: &SequenceParty) -> String {
     let key = match party {
-        Party::User => W::User,
-        Party::Controller => W::Controller,
-        Party::Scheduler => W::Scheduler,
-        Party::Api => W::Api,
-        Party::Kubelet(node) => return format!("kubelet@{node}"),
-        Party::Runtime => return "containerd".to_owned(),
+        SequenceParty::User => W::User,
+        SequenceParty::Controller => W::Controller,
+        SequenceParty::Scheduler => W::Scheduler,
+        SequenceParty::Api => W::Api,
+        SequenceParty::Kubelet(node) => return format!("kubelet@{node}"),
+        SequenceParty::Runtime => return "containerd".to_owned(),
     };
-    key.text(scene.lang).to_owned()
+    key.text(cx.lang).to_owned()
 }
 
-/// Everything that was told about an object, the oldest first.
-fn steps(scene: &Scene<'_>, kind: Kind, key: &ObjectKey) -> Vec<Step> {
+/// All steps that concern an object, oldest first.
+fn object_steps(cx: &ViewContext<'_>, kind: Kind, key: &ObjectKey) -> Vec<SequenceStep> {
     let is_event = |change: &Change| {
         matches!(&change.new, Some(Object::Event(event))
             if event.involved_object.kind == kind && event.involved_object.name == key.name
                 && event.involved_object.key() == *key)
     };
     let is_dependent = |change: &Change| {
-        let owner = change.either().and_then(|it| it.meta().controller());
+        let owner = change.either().and_then(|object| object.meta().controller());
         change.key.namespace == key.namespace
             && owner.is_some_and(|owner| owner.name == key.name && owner.kind == kind)
     };
-    let belongs = |(_, fact): &(FactId, &Fact)| {
+    let is_related = |(_, fact): &(FactId, &Fact)| {
         fact.is_about(kind, key)
-            || matches!(&fact.what, What::Changed(it) if is_event(it) || is_dependent(it))
+            || matches!(&fact.what, What::Changed(change) if is_event(change) || is_dependent(change))
     };
-    let mut facts: Vec<(FactId, &Fact)> = latest(scene).filter(belongs).collect();
+    let mut facts: Vec<(FactId, &Fact)> = latest_facts(cx).filter(is_related).collect();
     let node = node_of(kind, key, &facts);
-    let fault = scene.seen.facts.fault_on(&node).filter(|id| {
-        // A fault before the pod's birth is no part of its story.
+    let fault = cx.seen.facts.fault_on(&node).filter(|id| {
+        // Ignore faults that predate the pod.
         kind == Kind::Node || facts.last().is_some_and(|(first, _)| first < id)
     });
-    facts.extend(fault.and_then(|id| Some((id, scene.seen.facts.get(id)?))));
+    facts.extend(fault.and_then(|id| Some((id, cx.seen.facts.get(id)?))));
     facts.sort_by_key(|(id, _)| *id);
-    let mut steps: Vec<Step> = Vec::new();
+    let mut steps: Vec<SequenceStep> = Vec::new();
     let mut was_count = false;
     for (id, fact) in facts {
-        let Some((from, to, label)) = step(scene, (id, fact), (kind, key), &node) else { continue };
+        let Some((from, to, label)) = step_from_fact(cx, (id, fact), (kind, key), &node) else {
+            continue;
+        };
         if steps.last().is_some_and(|last| last.label == label) {
             continue;
         }
-        // Of a count that rises pod by pod, the last value is enough.
-        let is_count =
-            matches!(told(fact, scene).as_slice(), [one] if one.what == "deployment.progress");
+        // Keep only the last of consecutive replica count updates.
+        let is_count = matches!(fact_fields(fact, cx).as_slice(), [fields] if fields.what == "deployment.progress");
         if std::mem::replace(&mut was_count, is_count) && is_count {
             steps.pop();
         }
-        let watch = steps.last().and_then(|last| notification(&last.from, &from));
-        steps.extend(watch.map(|key| Step {
+        let watch = steps.last().and_then(|last| watch_event_label(&last.from, &from));
+        steps.extend(watch.map(|key| SequenceStep {
             fact: None,
-            from: Party::Api,
+            from: SequenceParty::Api,
             to: from.clone(),
-            label: key.text(scene.lang).to_owned(),
+            label: key.text(cx.lang).to_owned(),
         }));
-        steps.push(Step { fact: Some(id), from, to, label });
+        steps.push(SequenceStep { fact: Some(id), from, to, label });
     }
     steps
 }
 
-/// The node that an object is, or runs on; empty for any other.
+/// The name of a Node, or of a pod's node. Empty for other kinds.
 fn node_of(kind: Kind, key: &ObjectKey, newest_first: &[(FactId, &Fact)]) -> Str {
     if kind == Kind::Node {
         return key.name.clone();
     }
-    let of_pod = |(_, fact): &(FactId, &Fact)| {
+    let pod_node = |(_, fact): &(FactId, &Fact)| {
         let What::Changed(change) = &fact.what else { return None };
         let Object::Pod(pod) = change.either()? else { return None };
         (kind == Kind::Pod).then(|| pod.spec.node_name.clone())
     };
-    newest_first.iter().find_map(of_pod).unwrap_or_default()
+    newest_first.iter().find_map(pod_node).unwrap_or_default()
 }
 
-/// What the API server has told a component that now acts on another's write.
-fn notification(wrote: &Party, acts: &Party) -> Option<W> {
-    match (wrote, acts) {
-        (Party::User | Party::Controller, Party::Scheduler) => Some(W::SeesUnbound),
-        (Party::Scheduler, Party::Kubelet(_)) => Some(W::SeesBound),
-        (Party::User, Party::Controller) => Some(W::SeesChange),
+/// The label of the watch event that notified `reader` of a write by `infer_writer`.
+fn watch_event_label(writer: &SequenceParty, reader: &SequenceParty) -> Option<W> {
+    match (writer, reader) {
+        (SequenceParty::User | SequenceParty::Controller, SequenceParty::Scheduler) => {
+            Some(W::SeesUnbound)
+        }
+        (SequenceParty::Scheduler, SequenceParty::Kubelet(_)) => Some(W::SeesBound),
+        (SequenceParty::User, SequenceParty::Controller) => Some(W::SeesChange),
         _ => None,
     }
 }
 
-/// Who asked for a write that either a person or a component could have asked for.
-fn writer(scene: &Scene<'_>, id: FactId) -> Party {
-    let facts = &scene.seen.facts;
+/// Infers from its cause whether a write came from the user or from a component.
+fn infer_writer(cx: &ViewContext<'_>, id: FactId) -> SequenceParty {
+    let facts = &cx.seen.facts;
     match facts.causes(id).next().and_then(|cause| facts.get(cause)).map(|cause| &cause.what) {
-        None | Some(What::Noted(Note::Kubectl { .. })) => Party::User,
-        Some(What::Noted(Note::Decision(_))) => Party::Scheduler,
-        Some(What::Noted(_) | What::Changed(_)) => Party::Controller,
+        None | Some(What::Noted(Note::Kubectl { .. })) => SequenceParty::User,
+        Some(What::Noted(Note::Decision(_))) => SequenceParty::Scheduler,
+        Some(What::Noted(_) | What::Changed(_)) => SequenceParty::Controller,
     }
 }
 
-/// The arrow of a fact: from whom, to whom, and its words.
-fn step(
-    scene: &Scene<'_>,
+/// Converts a fact to an arrow: sender, receiver and label.
+fn step_from_fact(
+    cx: &ViewContext<'_>,
     (id, fact): (FactId, &Fact),
     (kind, key): (Kind, &ObjectKey),
     node: &Str,
-) -> Option<(Party, Party, String)> {
-    let kubelet = || Party::Kubelet(node.clone());
+) -> Option<(SequenceParty, SequenceParty, String)> {
+    let kubelet = || SequenceParty::Kubelet(node.clone());
     let change = match &fact.what {
         What::Changed(change) => change,
         What::Noted(Note::Fault { .. }) => {
-            return Some((kubelet(), kubelet(), words(&first_said(fact, scene))));
+            return Some((kubelet(), kubelet(), text_without_icon(&fact_summary(fact, cx))));
         }
         What::Noted(Note::Denied(denial)) => {
             let args =
                 [("user", denial.user.to_string()), ("code", denial.reason.code().to_string())];
-            return Some((Party::Api, Party::User, W::Denied.fill(scene.lang, &args)));
+            return Some((SequenceParty::Api, SequenceParty::User, W::Denied.fill(cx.lang, &args)));
         }
         What::Noted(Note::EvictionRefused { .. }) => {
-            return Some((Party::Api, Party::User, W::Held.text(scene.lang).to_owned()));
+            return Some((
+                SequenceParty::Api,
+                SequenceParty::User,
+                W::Held.text(cx.lang).to_owned(),
+            ));
         }
         What::Noted(_) => return None,
     };
     let is_dependent = change.kind != Kind::Event && !fact.is_about(kind, key);
-    told(fact, scene).iter().find_map(|one| {
-        let has_owner = one.field("owner").is_some();
-        let by = || if has_owner || is_dependent { Party::Controller } else { writer(scene, id) };
-        let (from, to, key) = match one.what {
+    fact_fields(fact, cx).iter().find_map(|fields| {
+        let has_owner = fields.field("owner").is_some();
+        let sender = || {
+            if has_owner || is_dependent { SequenceParty::Controller } else { infer_writer(cx, id) }
+        };
+        let (from, to, key) = match fields.what {
             "object.created" if kind == Kind::Node && !is_dependent => {
-                (kubelet(), Party::Api, W::Register)
+                (kubelet(), SequenceParty::Api, W::Register)
             }
-            "object.created" => (by(), Party::Api, W::Create),
-            "object.scaled" => (by(), Party::Api, W::Scale),
-            "object.terminating" => (by(), Party::Api, W::Delete),
+            "object.created" => (sender(), SequenceParty::Api, W::Create),
+            "object.scaled" => (sender(), SequenceParty::Api, W::Scale),
+            "object.terminating" => (sender(), SequenceParty::Api, W::Delete),
             _ if is_dependent => return None,
-            "object.deleted" => (Party::Api, Party::Api, W::Deleted),
-            "deployment.template" => (by(), Party::Api, W::Template),
-            "deployment.progress" => (Party::Controller, Party::Api, W::Progress),
-            "node.cordoned" if field(one, "cordoned") == "true" => (by(), Party::Api, W::Cordon),
-            "node.cordoned" => (by(), Party::Api, W::Uncordon),
-            "node.tainted" => (by(), Party::Api, W::Taint),
-            "node.untainted" => (by(), Party::Api, W::Untaint),
-            "object.changed" if by() == Party::User && !matches!(kind, Kind::Pod | Kind::Node) => {
-                (Party::User, Party::Api, W::Update)
+            "object.deleted" => (SequenceParty::Api, SequenceParty::Api, W::Deleted),
+            "deployment.template" => (sender(), SequenceParty::Api, W::Template),
+            "deployment.progress" => (SequenceParty::Controller, SequenceParty::Api, W::Progress),
+            "node.cordoned" if field(fields, "cordoned") == "true" => {
+                (sender(), SequenceParty::Api, W::Cordon)
+            }
+            "node.cordoned" => (sender(), SequenceParty::Api, W::Uncordon),
+            "node.tainted" => (sender(), SequenceParty::Api, W::Taint),
+            "node.untainted" => (sender(), SequenceParty::Api, W::Untaint),
+            "object.changed"
+                if sender() == SequenceParty::User && !matches!(kind, Kind::Pod | Kind::Node) =>
+            {
+                (SequenceParty::User, SequenceParty::Api, W::Update)
             }
             "object.columns" | "budget.counted" | "quota.used" | "endpoints.ready" => {
-                return Some((Party::Controller, Party::Api, words(&said(one, scene))));
+                return Some((
+                    SequenceParty::Controller,
+                    SequenceParty::Api,
+                    text_without_icon(&fact_text(fields, cx)),
+                ));
             }
-            _ => of_pod_or_node(one, change, kubelet())?,
+            _ => status_step(fields, change, kubelet())?,
         };
-        let mut args: Vec<(&str, String)> = one.fields.clone();
+        let mut args: Vec<(&str, String)> = fields.fields.clone();
         args.push(("object", object(change.kind, &change.key)));
-        Some((from, to, key.fill(scene.lang, &args)))
+        Some((from, to, key.fill(cx.lang, &args)))
     })
 }
 
-/// What the scheduler, the kubelet or the node controller reported.
-fn of_pod_or_node(one: &FactFields, change: &Change, kubelet: Party) -> Option<(Party, Party, W)> {
-    // The node controller withdraws a pod's readiness and leaves its containers' status alone.
+/// Converts a report by the scheduler, kubelet or node controller to an arrow.
+fn status_step(
+    fields: &FactFields,
+    change: &Change,
+    kubelet: SequenceParty,
+) -> Option<(SequenceParty, SequenceParty, W)> {
+    // The node controller marks a pod unready without changing its container statuses.
     let is_marked = matches!(&change.new, Some(Object::Pod(pod))
         if pod.status.container_statuses.iter().all(|status| status.ready));
-    let is_of_kubelet = change.kind == Kind::Event
-        && field(one, "source") == "kubelet"
-        && one.object.as_ref().is_some_and(|(kind, _)| *kind == Kind::Pod);
-    let (from, key) = match one.what {
-        "pod.bound" => (Party::Scheduler, W::Bind),
-        "pod.unschedulable" => (Party::Scheduler, W::Unschedulable),
-        "pod.ready" if field(one, "ready") == "true" => (kubelet, W::Ready),
-        "pod.ready" if is_marked => (Party::Controller, W::MarkedUnready),
+    let is_from_kubelet = change.kind == Kind::Event
+        && field(fields, "source") == "kubelet"
+        && fields.object.as_ref().is_some_and(|(kind, _)| *kind == Kind::Pod);
+    let (from, key) = match fields.what {
+        "pod.bound" => (SequenceParty::Scheduler, W::Bind),
+        "pod.unschedulable" => (SequenceParty::Scheduler, W::Unschedulable),
+        "pod.ready" if field(fields, "ready") == "true" => (kubelet, W::Ready),
+        "pod.ready" if is_marked => (SequenceParty::Controller, W::MarkedUnready),
         "pod.ready" => (kubelet, W::Unready),
         "pod.restarted" => (kubelet, W::Restarted),
-        "pod.phase" if ["Succeeded", "Failed"].contains(&field(one, "to")) => (kubelet, W::Ended),
-        "node.ready" if field(one, "status") == "Unknown" => (Party::Controller, W::Silent),
-        "node.ready" => (kubelet, W::NodeStatus),
-        "event" if is_of_kubelet && field(one, "reason") == "Started" => {
-            return Some((kubelet, Party::Runtime, W::Start));
+        "pod.phase" if ["Succeeded", "Failed"].contains(&field(fields, "to")) => {
+            (kubelet, W::Ended)
         }
-        "event" if is_of_kubelet && field(one, "type") == "Warning" => (kubelet, W::Trouble),
+        "node.ready" if field(fields, "status") == "Unknown" => {
+            (SequenceParty::Controller, W::Silent)
+        }
+        "node.ready" => (kubelet, W::NodeStatus),
+        "event" if is_from_kubelet && field(fields, "reason") == "Started" => {
+            return Some((kubelet, SequenceParty::Runtime, W::Start));
+        }
+        "event" if is_from_kubelet && field(fields, "type") == "Warning" => (kubelet, W::Trouble),
         _ => return None,
     };
-    Some((from, Party::Api, key))
+    Some((from, SequenceParty::Api, key))
 }

@@ -2,15 +2,16 @@
 
 use crate::api::{EndpointSlice, Event, EventType, HorizontalPodAutoscaler};
 use crate::api::{Kind, Node, Object, Service, Time};
-use crate::dashboard::page_model::Tier::{Normal, Small, Wide};
-use crate::dashboard::page_model::{Column, Role, Row, Target, Text, Tier};
-use crate::dashboard::view_context::Scene;
+use crate::dashboard::page_model::SizeTier::{Normal, Small, Wide};
+use crate::dashboard::page_model::{Column, PageRow, Role, SizeTier, Target, Text};
+use crate::dashboard::view_context::ViewContext;
 use crate::narration::fact_sentence;
 use crate::texts::Key as _;
 use crate::texts::dashboard::views::objects::ObjectWords as W;
 
 use super::shared_helpers::{
-    age, column, node_state, number, numbers, pod_state, ready_containers, restarts, row, shown,
+    column, display_key, format_age, node_state, number_text, numeric_column, pod_state,
+    ready_containers, restart_count, row,
 };
 
 use Width::{Count, Fixed, Growing};
@@ -28,7 +29,7 @@ enum Width {
 /// The columns between name and age, each with its name in the API, its translated heading and the
 /// smallest screen that shows it. `None` for a kind that has the default columns of `kubectl get`.
 #[expect(clippy::wildcard_enum_match_arm, reason = "all others are shown as kubectl shows them")]
-fn layout(kind: Kind) -> Option<&'static [(&'static str, W, Tier, Width)]> {
+fn layout(kind: Kind) -> Option<&'static [(&'static str, W, SizeTier, Width)]> {
     Some(match kind {
         Kind::Pod => &[
             ("Ready", W::Ready, Small, Fixed(5)),
@@ -82,46 +83,44 @@ fn layout(kind: Kind) -> Option<&'static [(&'static str, W, Tier, Width)]> {
     })
 }
 
-/// A kind's columns.
-pub(super) fn columns(scene: &Scene<'_>, kind: Kind) -> Vec<Column> {
-    let mut columns = vec![column(W::Name.text(scene.lang), Tier::Small, 20, 2)];
+pub(super) fn columns(cx: &ViewContext<'_>, kind: Kind) -> Vec<Column> {
+    let mut columns = vec![column(W::Name.text(cx.lang), SizeTier::Small, 20, 2)];
     match layout(kind) {
         Some(layout) => columns.extend(layout.iter().map(|&(_, label, tier, width)| match width {
-            Count => numbers(label.text(scene.lang), tier, 5),
-            Fixed(min) => column(label.text(scene.lang), tier, min, 0),
-            Growing(min, share) => column(label.text(scene.lang), tier, min, share),
+            Count => numeric_column(label.text(cx.lang), tier, 5),
+            Fixed(min) => column(label.text(cx.lang), tier, min, 0),
+            Growing(min, share) => column(label.text(cx.lang), tier, min, share),
         })),
-        None => columns.extend(own_columns(kind).map(|(_, name)| column(name, Normal, 8, 1))),
+        None => columns.extend(extra_columns(kind).map(|(_, name)| column(name, Normal, 8, 1))),
     }
     if kind != Kind::Event {
-        columns.push(column(W::Age.text(scene.lang), Normal, 5, 0));
+        columns.push(column(W::Age.text(cx.lang), Normal, 5, 0));
     }
     columns
 }
 
-/// An object's row.
-pub(super) fn row_of(scene: &Scene<'_>, object: &Object) -> Row {
+pub(super) fn object_row(cx: &ViewContext<'_>, object: &Object) -> PageRow {
     let meta = object.meta();
     let name = if let Object::Event(event) = object {
         fact_sentence::object(event.involved_object.kind, &event.involved_object.key())
     } else {
-        shown(&meta.key())
+        display_key(&meta.key())
     };
     let mut cells = vec![Text::new(Role::Strong, name)];
-    cells.extend(cells_of(scene, object));
+    cells.extend(object_cells(cx, object));
     if object.kind() != Kind::Event {
-        cells.push(Text::plain(age(meta.creation_timestamp.map(|Time(at)| at), scene)));
+        cells.push(Text::plain(format_age(meta.creation_timestamp.map(|Time(at)| at), cx)));
     }
     row(Target::Object(object.kind(), meta.key()), cells)
 }
 
-fn cells_of(scene: &Scene<'_>, object: &Object) -> Vec<Text> {
+fn object_cells(cx: &ViewContext<'_>, object: &Object) -> Vec<Text> {
     if let Object::Event(recorded) = object {
-        return event(scene, recorded);
+        return event_cells(cx, recorded);
     }
-    let (kind, values) = (object.kind(), object.cells(Time(scene.run.now())));
+    let (kind, values) = (object.kind(), object.cells(Time(cx.run.now())));
     let Some(layout) = layout(kind) else {
-        let values = own_columns(kind).filter_map(|(index, _)| values.get(index));
+        let values = extra_columns(kind).filter_map(|(index, _)| values.get(index));
         return values.map(|value| Text::plain(value.as_str())).collect();
     };
     let headings = kind.columns();
@@ -129,26 +128,27 @@ fn cells_of(scene: &Scene<'_>, object: &Object) -> Vec<Text> {
         let found = headings.iter().zip(&values).find(|(heading, _)| heading.name == name);
         found.map_or("", |(_, value)| value.as_str())
     };
-    layout.iter().map(|(name, ..)| cell(scene, object, name, value_of(name))).collect()
+    layout.iter().map(|(name, ..)| cell(cx, object, name, value_of(name))).collect()
 }
 
-/// What `kubectl get` shows of a kind besides name and age, by place.
-fn own_columns(kind: Kind) -> impl Iterator<Item = (usize, &'static str)> {
+/// The index and name of each `kubectl get` column other than name and age.
+fn extra_columns(kind: Kind) -> impl Iterator<Item = (usize, &'static str)> {
     let headings = kind.columns().into_iter().enumerate();
-    let own = headings.filter(|(_, it)| !it.wide && !["Name", "Age"].contains(&it.name));
-    own.map(|(place, heading)| (place, heading.name))
+    let extra =
+        headings.filter(|(_, column)| !column.wide && !["Name", "Age"].contains(&column.name));
+    extra.map(|(index, heading)| (index, heading.name))
 }
 
 /// The API's `value` of a column, unless the dashboard colours, shortens or translates it.
-fn cell(scene: &Scene<'_>, object: &Object, column_name: &str, value: &str) -> Text {
+fn cell(cx: &ViewContext<'_>, object: &Object, column_name: &str, value: &str) -> Text {
     match (object, column_name) {
         (Object::Pod(pod), "Ready") => Text::plain(ready_containers(pod)),
-        (Object::Pod(pod), "Restarts") => number(restarts(pod)),
+        (Object::Pod(pod), "Restarts") => number_text(restart_count(pod)),
         (Object::Pod(pod), "Status") => {
-            let (role, word) = pod_state(pod, &scene.seen.model);
-            Text::state(role, word, scene.ascii)
+            let (role, word) = pod_state(pod, &cx.seen.model);
+            Text::state(role, word, cx.ascii)
         }
-        (Object::Node(node), "Status") => node_status(scene, node),
+        (Object::Node(node), "Status") => node_status(cx, node),
         (Object::Deployment(deployment), "Ready")
             if deployment.status.ready_replicas < deployment.spec.replicas =>
         {
@@ -160,7 +160,7 @@ fn cell(scene: &Scene<'_>, object: &Object, column_name: &str, value: &str) -> T
             Text::plain(utilization(autoscaler).as_deref().unwrap_or(value))
         }
         (Object::Lease(lease), "Renewed") => {
-            Text::plain(age(lease.spec.renew_time.map(|Time(at)| at), scene))
+            Text::plain(format_age(lease.spec.renew_time.map(|Time(at)| at), cx))
         }
         (_, "Node" | "IP" | "Roles") if value == "<none>" => Text::plain("-"),
         (_, "Cluster-IP" | "Ports") if matches!(value, "<none>" | "<unset>") => Text::plain(""),
@@ -168,9 +168,9 @@ fn cell(scene: &Scene<'_>, object: &Object, column_name: &str, value: &str) -> T
     }
 }
 
-fn node_status(scene: &Scene<'_>, node: &Node) -> Text {
+fn node_status(cx: &ViewContext<'_>, node: &Node) -> Text {
     let (role, word) = node_state(node);
-    let status = Text::state(role, word, scene.ascii);
+    let status = Text::state(role, word, cx.ascii);
     if node.spec.unschedulable { status.and(Role::Warning, ",SchedulingDisabled") } else { status }
 }
 
@@ -185,12 +185,13 @@ fn service_ports(service: &Service) -> Text {
 
 /// Every endpoint; those that are not ready are in parentheses.
 fn endpoints(slice: &EndpointSlice) -> Text {
-    slice.endpoints.iter().fold(Text::default(), |text, end| {
+    slice.endpoints.iter().fold(Text::default(), |text, endpoint| {
         let gap = if text.0.is_empty() { "" } else { "," };
-        let role = if end.conditions.ready { Role::Plain } else { Role::Faint };
-        let address = end.addresses.first().map_or("-", |address| address.as_str());
-        let shown = if end.conditions.ready { address.to_owned() } else { format!("({address})") };
-        text.and(Role::Plain, gap).and(role, shown)
+        let role = if endpoint.conditions.ready { Role::Plain } else { Role::Faint };
+        let address = endpoint.addresses.first().map_or("-", |address| address.as_str());
+        let label =
+            if endpoint.conditions.ready { address.to_owned() } else { format!("({address})") };
+        text.and(Role::Plain, gap).and(role, label)
     })
 }
 
@@ -202,16 +203,16 @@ fn utilization(autoscaler: &HorizontalPodAutoscaler) -> Option<String> {
     Some(format!("{}/{target}%", current.as_deref().unwrap_or("?")))
 }
 
-fn event(scene: &Scene<'_>, it: &Event) -> Vec<Text> {
-    let reason = match it.kind {
-        EventType::Normal => Text::plain(it.reason.as_str()),
-        EventType::Warning => Text::state(Role::Warning, it.reason.as_str(), scene.ascii),
+fn event_cells(cx: &ViewContext<'_>, event: &Event) -> Vec<Text> {
+    let reason = match event.kind {
+        EventType::Normal => Text::plain(event.reason.as_str()),
+        EventType::Warning => Text::state(Role::Warning, event.reason.as_str(), cx.ascii),
     };
-    let mut message = Text::plain(it.message.as_str());
-    if it.count > 1 {
-        let times = W::Times.fill(scene.lang, &[("count", it.count.to_string())]);
+    let mut message = Text::plain(event.message.as_str());
+    if event.count > 1 {
+        let times = W::Times.fill(cx.lang, &[("count", event.count.to_string())]);
         message = message.and(Role::Faint, format!(" ({times})"));
     }
-    let seen = it.last_timestamp.or(it.metadata.creation_timestamp).map(|Time(at)| at);
-    vec![Text::plain(age(seen, scene)), reason, message]
+    let last_seen = event.last_timestamp.or(event.metadata.creation_timestamp).map(|Time(at)| at);
+    vec![Text::plain(format_age(last_seen, cx)), reason, message]
 }

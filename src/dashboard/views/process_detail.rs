@@ -2,8 +2,8 @@
 
 use crate::cluster::Group;
 use crate::cluster::Role as Seat;
-use crate::dashboard::page_model::{Block, Cell, Link, Page, Role, Target, Text};
-use crate::dashboard::view_context::Scene;
+use crate::dashboard::page_model::{Block, Cell, ChainLink, Page, Role, Target, Text};
+use crate::dashboard::view_context::ViewContext;
 use crate::kernel::ActorState;
 use crate::kernel::Slot;
 use crate::narration::number_format;
@@ -11,12 +11,11 @@ use crate::raft::Role as RaftRole;
 use crate::texts::Key as _;
 use crate::texts::dashboard::views::cluster_map::MapWords;
 
-use super::shared_helpers::{first_said, is_alive, process_name};
+use super::shared_helpers::{fact_summary, is_alive, process_name};
 
-/// The newest facts of a process that its page tells.
+/// The maximum number of recent facts on a process page.
 const FACTS_MAX: usize = 30;
 
-/// Whether a process belongs to the control plane.
 pub(super) const fn is_control_plane(seat: Seat) -> bool {
     match seat {
         Seat::ApiServer(_) | Seat::Etcd(_) | Seat::Scheduler(_) | Seat::Controllers(_) => true,
@@ -33,34 +32,31 @@ pub(super) const fn is_control_plane(seat: Seat) -> bool {
     }
 }
 
-/// A process as a cell.
-pub(super) fn cell(scene: &Scene<'_>, slot: Slot) -> Cell {
-    let (role, word) = state(scene, slot);
-    let name = scene.seen.directory.name(slot).to_string();
-    Cell { target: Some(Target::Process(slot)), role, name, word }
+pub(super) fn process_cell(cx: &ViewContext<'_>, slot: Slot) -> Cell {
+    let (role, status) = process_status(cx, slot);
+    let name = cx.seen.directory.name(slot).to_string();
+    Cell { target: Some(Target::Process(slot)), role, name, word: status }
 }
 
-/// How a process stands, and the word for it.
-pub(super) fn state(scene: &Scene<'_>, slot: Slot) -> (Role, String) {
-    let word = |key: MapWords| key.text(scene.lang).to_owned();
-    match scene.run.sim().state(slot) {
-        ActorState::Crashed => return (Role::Bad, word(MapWords::Crashed)),
-        ActorState::Paused => return (Role::Bad, word(MapWords::Paused)),
+/// The display style and label for the state of a process.
+pub(super) fn process_status(cx: &ViewContext<'_>, slot: Slot) -> (Role, String) {
+    let tr = |key: MapWords| key.text(cx.lang).to_owned();
+    match cx.run.sim().state(slot) {
+        ActorState::Crashed => return (Role::Bad, tr(MapWords::Crashed)),
+        ActorState::Paused => return (Role::Bad, tr(MapWords::Paused)),
         ActorState::Running => {}
     }
-    let world = scene.run.sim().world();
-    let leads = |group: Group| world.leader(group, |slot| is_alive(scene, slot)) == Some(slot);
-    match scene.seen.directory.role(slot) {
-        Some(Seat::Etcd(number)) => etcd(scene, number),
-        Some(Seat::Scheduler(_)) if leads(Group::Scheduler) => {
-            (Role::Leader, word(MapWords::Leader))
+    let world = cx.run.sim().world();
+    let is_leader = |group: Group| world.leader(group, |slot| is_alive(cx, slot)) == Some(slot);
+    match cx.seen.directory.role(slot) {
+        Some(Seat::Etcd(number)) => etcd_status(cx, number),
+        Some(Seat::Scheduler(_)) if is_leader(Group::Scheduler) => {
+            (Role::Leader, tr(MapWords::Leader))
         }
-        Some(Seat::Controllers(_)) if leads(Group::Controllers) => {
-            (Role::Leader, word(MapWords::Leader))
+        Some(Seat::Controllers(_)) if is_leader(Group::Controllers) => {
+            (Role::Leader, tr(MapWords::Leader))
         }
-        Some(Seat::Scheduler(_) | Seat::Controllers(_)) => {
-            (Role::Follower, word(MapWords::Standby))
-        }
+        Some(Seat::Scheduler(_) | Seat::Controllers(_)) => (Role::Follower, tr(MapWords::Standby)),
         Some(
             Seat::Kubectl
             | Seat::Balancer
@@ -74,13 +70,13 @@ pub(super) fn state(scene: &Scene<'_>, slot: Slot) -> (Role, String) {
             | Seat::Authorizer
             | Seat::Cloud,
         )
-        | None => (Role::Good, word(MapWords::Works)),
+        | None => (Role::Good, tr(MapWords::Works)),
     }
 }
 
-fn etcd(scene: &Scene<'_>, number: u32) -> (Role, String) {
+fn etcd_status(cx: &ViewContext<'_>, number: u32) -> (Role, String) {
     let member = usize::try_from(number).ok();
-    let Some(member) = member.and_then(|number| scene.run.sim().world().etcd_member(number)) else {
+    let Some(member) = member.and_then(|number| cx.run.sim().world().etcd_member(number)) else {
         return (Role::Unknown, String::new());
     };
     let (role, key) = match member.node().role() {
@@ -88,39 +84,38 @@ fn etcd(scene: &Scene<'_>, number: u32) -> (Role, String) {
         RaftRole::Candidate | RaftRole::PreCandidate => (Role::Candidate, MapWords::Candidate),
         RaftRole::Follower => (Role::Follower, MapWords::Follower),
     };
-    let args =
-        [("role", key.text(scene.lang).to_owned()), ("term", member.node().term().to_string())];
-    (role, MapWords::Term.fill(scene.lang, &args))
+    let args = [("role", key.text(cx.lang).to_owned()), ("term", member.node().term().to_string())];
+    (role, MapWords::Term.fill(cx.lang, &args))
 }
 
-/// A process' own page: how it stands and what it did last.
-pub(super) fn page(scene: &Scene<'_>, slot: Slot) -> Page {
-    let directory = &scene.seen.directory;
-    let (role, word) = state(scene, slot);
-    let label = |key: MapWords| key.text(scene.lang).to_owned();
+/// Shows the state and latest actions of a process.
+pub(super) fn page(cx: &ViewContext<'_>, slot: Slot) -> Page {
+    let directory = &cx.seen.directory;
+    let (role, status) = process_status(cx, slot);
+    let label = |key: MapWords| key.text(cx.lang).to_owned();
     let mut pairs = vec![
-        (label(MapWords::Process), Text::plain(process_name(scene, slot))),
-        (label(MapWords::State), Text::state(role, word, scene.ascii)),
+        (label(MapWords::Process), Text::plain(process_name(cx, slot))),
+        (label(MapWords::State), Text::state(role, status, cx.ascii)),
     ];
     if let Some(host) = directory.machine_of(slot) {
         pairs.push((label(MapWords::Machine), Text::plain(host.name.as_str())));
     }
-    let facts = &scene.seen.facts;
-    let mut links: Vec<Link> = facts
+    let facts = &cx.seen.facts;
+    let mut links: Vec<ChainLink> = facts
         .iter()
         .filter(|(_, fact)| fact.actor == slot)
-        .map(|(id, fact)| Link {
+        .map(|(id, fact)| ChainLink {
             target: Some(Target::Fact(id)),
             depth: 0,
-            at: number_format::moment(scene.lang, fact.at),
-            text: first_said(fact, scene),
+            at: number_format::moment(cx.lang, fact.at),
+            text: fact_summary(fact, cx),
         })
         .collect();
     let skip = links.len().saturating_sub(FACTS_MAX);
-    let links: Vec<Link> = links.drain(skip..).rev().collect();
+    let links: Vec<ChainLink> = links.drain(skip..).rev().collect();
     let mut blocks = vec![Block::Pairs(pairs)];
     if !links.is_empty() {
         blocks.push(Block::Chain(links));
     }
-    Page { title: Text::new(Role::Strong, process_name(scene, slot)), blocks }
+    Page { title: Text::new(Role::Strong, process_name(cx, slot)), blocks }
 }

@@ -3,8 +3,8 @@
 
 use crate::api::{Kind, ObjectKey};
 use crate::dashboard::flow_diagram_model::Diagram;
-use crate::dashboard::page_model::{Block, Page, Role, Row, Table, Target, Text, Tier};
-use crate::dashboard::view_context::Scene;
+use crate::dashboard::page_model::{Block, Page, PageRow, Role, SizeTier, Table, Target, Text};
+use crate::dashboard::view_context::ViewContext;
 use crate::lab::differing_fields;
 use crate::narration::client_names::client_name;
 use crate::narration::request_network_path::{self, Section};
@@ -17,104 +17,108 @@ use crate::wire::Note;
 use crate::wire::observer_notes::CallNote;
 
 use super::client_request_diagram;
-use super::shared_helpers::{column, headline, shown};
-use super::traffic_state::ACTIVE;
+use super::shared_helpers::{column, display_key, status_line};
+use super::traffic_state::CLIENT_IDLE_TIMEOUT;
 
-/// What the diagram of a client is called, where the client has a line of its own; the name follows.
-const TARGET: &str = "way:";
-/// So many of the last facts are looked through for a lost request.
-const FACTS: usize = 100_000;
+/// The prefix that distinguishes the target name of a client's diagram from that of its table row.
+const TARGET_PREFIX: &str = "way:";
+/// The maximum number of recent facts searched for a lost request.
+const SCANNED_FACTS_MAX: usize = 100_000;
 
-/// The way of the request that matters most now: of a client who still asks, a lost one before a served one.
-pub(super) fn of_moment(scene: &Scene<'_>) -> Option<Diagram> {
-    let clients = scene.seen.metrics.clients.keys().filter_map(|name| scene.seen.ways.of(name));
-    let ways = clients.filter_map(|own| client_request_diagram::of_moment(scene, own));
-    let is_active = |way: &Way| scene.run.now().since(way.at) <= ACTIVE;
-    let way = ways.min_by_key(|way| (!is_active(way), way.end.lost.is_none()))?;
-    let target = Some(Target::Named(format!("{TARGET}{}", way.end.client)));
-    Some(Diagram { target, ..client_request_diagram::diagram(scene, way) })
+/// Draws the most relevant request. Prefers active clients, then lost requests.
+pub(super) fn current_request_diagram(cx: &ViewContext<'_>) -> Option<Diagram> {
+    let clients = cx.seen.metrics.clients.keys().filter_map(|name| cx.seen.ways.of(name));
+    let paths = clients.filter_map(|paths| client_request_diagram::request_to_show(cx, paths));
+    let is_active = |path: &Way| cx.run.now().since(path.at) <= CLIENT_IDLE_TIMEOUT;
+    let path = paths.min_by_key(|path| (!is_active(path), path.end.lost.is_none()))?;
+    let target = Some(Target::Named(format!("{TARGET_PREFIX}{}", path.end.client)));
+    Some(Diagram { target, ..client_request_diagram::request_diagram(cx, path) })
 }
 
-/// The last requests of a client, and which pods answered him; none before the first has ended.
-pub(super) fn client(scene: &Scene<'_>, target: &str) -> Option<Page> {
-    let name = target.strip_prefix(TARGET).unwrap_or(target);
-    let own = scene.seen.ways.of(name)?;
+/// Shows a client's latest requests and the pods that served them. Returns `None` until a request has
+/// completed.
+pub(super) fn client_page(cx: &ViewContext<'_>, target: &str) -> Option<Page> {
+    let name = target.strip_prefix(TARGET_PREFIX).unwrap_or(target);
+    let paths = cx.seen.ways.of(name)?;
     let target = Some(Target::Named(target.to_owned()));
-    let way = Diagram {
+    let diagram = Diagram {
         target,
-        ..client_request_diagram::diagram(scene, client_request_diagram::of_moment(scene, own)?)
+        ..client_request_diagram::request_diagram(
+            cx,
+            client_request_diagram::request_to_show(cx, paths)?,
+        )
     };
-    let sections = request_network_path::sections(own, scene.seen, (scene.lang, scene.ascii));
-    let blocks = std::iter::once(Block::Diagram(way)).chain(sections.into_iter().flat_map(blocks));
+    let sections = request_network_path::sections(paths, cx.seen, (cx.lang, cx.ascii));
+    let blocks = std::iter::once(Block::Diagram(diagram))
+        .chain(sections.into_iter().flat_map(section_blocks));
     Some(Page {
-        title: Text::new(Role::Strong, client_name(scene.lang, name)),
+        title: Text::new(Role::Strong, client_name(cx.lang, name)),
         blocks: blocks.collect(),
     })
 }
 
-/// Why a client's last lost request was lost; of one who lost none, how his pod came to be.
-pub(super) fn why(scene: &Scene<'_>, target: &str) -> Option<Page> {
-    let name = target.strip_prefix(TARGET).unwrap_or(target);
-    let counts = scene.seen.metrics.clients.get(name)?;
-    let own = scene.seen.ways.of(name);
+/// Explains the client's last lost request. If none was lost, explains the pod that served it.
+pub(super) fn explain_client(cx: &ViewContext<'_>, target: &str) -> Option<Page> {
+    let name = target.strip_prefix(TARGET_PREFIX).unwrap_or(target);
+    let counts = cx.seen.metrics.clients.get(name)?;
+    let paths = cx.seen.ways.of(name);
     let mut blocks = Vec::new();
     if counts.lost() == 0 {
-        blocks.push(Block::Prose(vec![headline(
-            scene,
-            Role::Good,
-            Path::NoneLost.text(scene.lang),
-        )]));
-        let pod = own.and_then(|own| own.served.as_ref()?.end.pod.as_ref());
-        if let Some(chain) = pod.and_then(|pod| super::why::behind_object(scene, Kind::Pod, pod)) {
-            let heading = Text::new(Role::Title, Path::Answerer.text(scene.lang));
+        blocks.push(Block::Prose(vec![status_line(cx, Role::Good, Path::NoneLost.text(cx.lang))]));
+        let pod = paths.and_then(|paths| paths.served.as_ref()?.end.pod.as_ref());
+        if let Some(chain) = pod.and_then(|pod| super::why::object_cause_chain(cx, Kind::Pod, pod))
+        {
+            let heading = Text::new(Role::Title, Path::Answerer.text(cx.lang));
             blocks.extend([Block::Heading(heading), chain]);
         }
     } else {
-        let lost = own.and_then(|own| own.lost.as_deref());
-        blocks.extend(lost.map(|way| Block::Prose(vec![client_request_diagram::says(scene, way)])));
-        let facts = &scene.seen.facts;
+        let lost = paths.and_then(|paths| paths.lost.as_deref());
+        blocks.extend(
+            lost.map(|path| {
+                Block::Prose(vec![client_request_diagram::summarize_request(cx, path)])
+            }),
+        );
+        let facts = &cx.seen.facts;
         let is_loss = |id: &FactId| {
-            let what = facts.get(*id).map(|fact| &fact.what);
-            matches!(what, Some(What::Noted(Note::Request(it))) if it.client == name)
+            let kind = facts.get(*id).map(|fact| &fact.what);
+            matches!(kind, Some(What::Noted(Note::Request(request))) if request.client == name)
         };
-        let all = u32::try_from(facts.len()).unwrap_or(u32::MAX);
-        let loss = (0..all).rev().take(FACTS).map(FactId).find(is_loss);
-        blocks.extend(loss.map(|id| super::why::of_fact(scene, id)));
+        let total = u32::try_from(facts.len()).unwrap_or(u32::MAX);
+        let loss = (0..total).rev().take(SCANNED_FACTS_MAX).map(FactId).find(is_loss);
+        blocks.extend(loss.map(|id| super::why::fact_cause_chain(cx, id)));
     }
     (!blocks.is_empty())
-        .then(|| Page { title: Text::new(Role::Strong, client_name(scene.lang, name)), blocks })
+        .then(|| Page { title: Text::new(Role::Strong, client_name(cx.lang, name)), blocks })
 }
 
-/// What DNS says of a Service.
-pub(super) fn records(scene: &Scene<'_>, service: &ObjectKey) -> Vec<Block> {
-    let ttl = scene.run.sim().world().dns_ttl();
-    let records = scene.seen.model.records(service);
-    let lines =
-        records.iter().map(|own| (own.name.clone(), request_network_path::record(own, ttl)));
-    let title = W::Records.fill(scene.lang, &[("service", shown(service))]);
-    if records.is_empty() { Vec::new() } else { blocks((title, lines.collect())).into() }
+pub(super) fn dns_record_blocks(cx: &ViewContext<'_>, service: &ObjectKey) -> Vec<Block> {
+    let ttl = cx.run.sim().world().dns_ttl();
+    let records = cx.seen.model.records(service);
+    let lines = records
+        .iter()
+        .map(|record| (record.name.clone(), request_network_path::record(record, ttl)));
+    let title = W::Records.fill(cx.lang, &[("service", display_key(service))]);
+    if records.is_empty() { Vec::new() } else { section_blocks((title, lines.collect())).into() }
 }
 
-/// The fields that a call has changed.
-pub(super) fn change(scene: &Scene<'_>, note: &CallNote) -> Vec<Block> {
+pub(super) fn changed_field_blocks(cx: &ViewContext<'_>, note: &CallNote) -> Vec<Block> {
     let Some((before, after)) = note.change.as_deref() else { return Vec::new() };
-    let word = |key: RequestWords| key.text(scene.lang);
-    let heads = match note.verb {
+    let tr = |key: RequestWords| key.text(cx.lang);
+    let headers = match note.verb {
         "create" if note.part.is_empty() => [RequestWords::Sent, RequestWords::Stored],
         _ => [RequestWords::Before, RequestWords::After],
     };
-    let heads = [RequestWords::Field].into_iter().chain(heads);
-    let columns = heads.map(|head| column(word(head), Tier::Small, 14, 1)).collect();
-    let rows = differing_fields(before, after).into_iter().map(|(path, old, new)| Row {
+    let headers = [RequestWords::Field].into_iter().chain(headers);
+    let columns = headers.map(|header| column(tr(header), SizeTier::Small, 14, 1)).collect();
+    let rows = differing_fields(before, after).into_iter().map(|(path, old, new)| PageRow {
         cells: vec![Text::plain(path), Text::new(Role::Faint, old), Text::plain(new)],
-        ..Row::default()
+        ..PageRow::default()
     });
-    let table =
-        Table { columns, rows: rows.collect(), empty: word(RequestWords::Ticks).to_owned() };
-    vec![Block::Heading(Text::new(Role::Title, word(RequestWords::Change))), Block::Table(table)]
+    let table = Table { columns, rows: rows.collect(), empty: tr(RequestWords::Ticks).to_owned() };
+    vec![Block::Heading(Text::new(Role::Title, tr(RequestWords::Change))), Block::Table(table)]
 }
 
-fn blocks((title, lines): Section) -> [Block; 2] {
+fn section_blocks((title, lines): Section) -> [Block; 2] {
     let pairs = lines.into_iter().map(|(label, text)| (label, Text::plain(text))).collect();
     [Block::Heading(Text::new(Role::Title, title)), Block::Pairs(pairs)]
 }

@@ -8,38 +8,48 @@ use crate::observe::Asked;
 use crate::texts::Lang;
 use crate::texts::decimal;
 
-/// Bars of processors, memory and pods: of these nodes together, and what is asked of them.
-pub(super) fn bars(nodes: &[&Node], asked: Asked, lang: Lang) -> Vec<Bar> {
-    let has = |name: &str| -> i64 {
-        let of = |node: &&Node| {
+/// Builds CPU, memory and pod count bars that compare requests with the nodes' total allocatable resources.
+pub(super) fn resource_bars(nodes: &[&Node], requested: Asked, lang: Lang) -> Vec<Bar> {
+    let allocatable = |name: &str| -> i64 {
+        let amount = |node: &&Node| {
             let found = node.status.allocatable.get(name);
             found.map_or(0, if name == "cpu" { Quantity::milli_value } else { Quantity::value })
         };
-        nodes.iter().map(of).sum()
+        nodes.iter().map(amount).sum()
     };
-    let (cpu, cpus) = (asked.cpu, has("cpu"));
-    let (memory, memories) = (asked.memory, has("memory"));
-    let (count, most) = (asked.pods, has("pods"));
+    let (cpu, cpu_total) = (requested.cpu, allocatable("cpu"));
+    let (memory, memory_total) = (requested.memory, allocatable("memory"));
+    let (count, max) = (requested.pods, allocatable("pods"));
     vec![
-        bar("cpu", cpu, cpus, format!("{} / {}", cores(cpu, lang), cores(cpus, lang))),
-        bar("memory", memory, memories, format!("{} / {}", bytes(memory), bytes(memories))),
-        bar("pods", count, most, format!("{count} / {most}")),
+        bar(
+            "cpu",
+            cpu,
+            cpu_total,
+            format!("{} / {}", format_cores(cpu, lang), format_cores(cpu_total, lang)),
+        ),
+        bar(
+            "memory",
+            memory,
+            memory_total,
+            format!("{} / {}", format_bytes(memory), format_bytes(memory_total)),
+        ),
+        bar("pods", count, max, format!("{count} / {max}")),
     ]
 }
 
-fn bar(name: &str, used: i64, of: i64, words: String) -> Bar {
-    let (used, of) = (u64::try_from(used).unwrap_or(0), u64::try_from(of).unwrap_or(0));
-    Bar { name: name.to_owned(), used, of, words }
+fn bar(name: &str, used: i64, total: i64, label: String) -> Bar {
+    let (used, total) = (u64::try_from(used).unwrap_or(0), u64::try_from(total).unwrap_or(0));
+    Bar { name: name.to_owned(), used, of: total, words: label }
 }
 
-/// Processors: `1,5`, `0,25`.
-fn cores(milli: i64, lang: Lang) -> String {
+/// Formats millicores as cores, such as `1,5` or `0,25`.
+fn format_cores(milli: i64, lang: Lang) -> String {
     let text = format!("{}.{:03}", milli / 1_000, milli % 1_000);
     decimal(lang, text.trim_end_matches('0').trim_end_matches('.'))
 }
 
-/// Memory: `512Mi`, whole MiB where the number is not even.
-fn bytes(bytes: i64) -> String {
-    let even = if bytes >= 1 << 20 { bytes >> 20 << 20 } else { bytes };
-    Quantity::from_units(even, Format::BinarySI).to_string()
+/// Formats memory such as `512Mi`, rounding values above 1 MiB down to whole MiB.
+fn format_bytes(bytes: i64) -> String {
+    let rounded = if bytes >= 1 << 20 { bytes >> 20 << 20 } else { bytes };
+    Quantity::from_units(rounded, Format::BinarySI).to_string()
 }

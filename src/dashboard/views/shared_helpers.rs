@@ -11,8 +11,8 @@ use crate::api::Resource as _;
 use crate::api::Str;
 use crate::api::well_known_constants;
 use crate::dashboard::notable_facts::is_unchanged;
-use crate::dashboard::page_model::{Column, Role, Row, Target, Text, Tier};
-use crate::dashboard::view_context::Scene;
+use crate::dashboard::page_model::{Column, PageRow, Role, SizeTier, Target, Text};
+use crate::dashboard::view_context::ViewContext;
 use crate::kernel::SimTime;
 use crate::kernel::Slot;
 use crate::kernel::{ActorState, OrderedMap};
@@ -26,38 +26,35 @@ use crate::texts::Lang;
 use crate::texts::dashboard::views::headlines::Folded;
 use crate::texts::dashboard::views::objects::ObjectWords;
 
-/// A column of words.
-pub(super) fn column(head: &str, from: Tier, least: u16, share: u16) -> Column {
-    Column { head: head.to_owned(), from, least, share, right: false }
+/// A left-aligned text column.
+pub(super) fn column(head: &str, from: SizeTier, min: u16, share: u16) -> Column {
+    Column { head: head.to_owned(), from, least: min, share, right: false }
 }
 
-/// A column of numbers.
-pub(super) fn numbers(head: &str, from: Tier, least: u16) -> Column {
-    Column { head: head.to_owned(), from, least, share: 0, right: true }
+pub(super) fn numeric_column(head: &str, from: SizeTier, min: u16) -> Column {
+    Column { head: head.to_owned(), from, least: min, share: 0, right: true }
 }
 
-/// A row that stands for something.
-pub(super) fn row(target: Target, cells: Vec<Text>) -> Row {
-    Row { target: Some(target), cells, now: false }
+/// A row that links to `target`.
+pub(super) fn row(target: Target, cells: Vec<Text>) -> PageRow {
+    PageRow { target: Some(target), cells, now: false }
 }
 
-/// The one thing to know, behind the sign of how it stands.
-pub(super) fn headline(scene: &Scene<'_>, role: Role, sentence: &str) -> Text {
-    Text::state(role, "", scene.ascii).and(Role::Strong, sentence)
+/// A bold sentence preceded by a status symbol.
+pub(super) fn status_line(cx: &ViewContext<'_>, role: Role, sentence: &str) -> Text {
+    Text::state(role, "", cx.ascii).and(Role::Strong, sentence)
 }
 
-/// A number as a text.
-pub(super) fn number(of: impl ToString) -> Text {
-    Text::plain(of.to_string())
+pub(super) fn number_text(value: impl ToString) -> Text {
+    Text::plain(value.to_string())
 }
 
-/// An object's name; its namespace too, unless it is `default`.
-pub(super) fn shown(key: &ObjectKey) -> String {
+/// Formats a key as `namespace/name`, omitting the `default` namespace.
+pub(super) fn display_key(key: &ObjectKey) -> String {
     if key.namespace == "default" { key.name.to_string() } else { key.to_string() }
 }
 
-/// The role that a sentence's mood has on a page.
-pub(super) const fn role_of(tone: Tone) -> Role {
+pub(super) const fn role_for_tone(tone: Tone) -> Role {
     match tone {
         Tone::Good => Role::Good,
         Tone::Neutral => Role::Plain,
@@ -70,61 +67,60 @@ pub(super) const fn role_of(tone: Tone) -> Role {
     }
 }
 
-/// What one thing told says, with its sign.
-pub(super) fn said(told: &FactFields, scene: &Scene<'_>) -> Text {
-    if told.what == "endpoints.ready" && is_unchanged(told) {
-        return Text::new(Role::Faint, Folded::SameEndpoints.fill(scene.lang, &told.fields));
+/// Formats fact fields as a sentence with a status symbol.
+pub(super) fn fact_text(fields: &FactFields, cx: &ViewContext<'_>) -> Text {
+    if fields.what == "endpoints.ready" && is_unchanged(fields) {
+        return Text::new(Role::Faint, Folded::SameEndpoints.fill(cx.lang, &fields.fields));
     }
-    let (tone, sentence) = one_sentence(told, scene.lang);
-    let role = role_of(tone);
-    match role.sign(scene.ascii) {
-        Some(_) => Text::state(role, sentence, scene.ascii),
+    let (tone, sentence) = one_sentence(fields, cx.lang);
+    let role = role_for_tone(tone);
+    match role.sign(cx.ascii) {
+        Some(_) => Text::state(role, sentence, cx.ascii),
         None => Text::new(role, sentence),
     }
 }
 
-/// The name of a process as the reader sees it.
-pub(super) fn process_name(scene: &Scene<'_>, slot: crate::kernel::Slot) -> String {
-    client_names::process_name(scene.lang, &scene.seen.directory.name(slot))
+/// The localized display name of a process.
+pub(super) fn process_name(cx: &ViewContext<'_>, slot: crate::kernel::Slot) -> String {
+    client_names::process_name(cx.lang, &cx.seen.directory.name(slot))
 }
 
-/// Everything that a fact says.
-pub(super) fn told(fact: &Fact, scene: &Scene<'_>) -> Vec<FactFields> {
-    let mut all = tell(fact, &scene.seen.directory);
-    let fields = all.iter_mut().flat_map(|one| &mut one.fields);
+/// The fields that describe a fact, with localized client names.
+pub(super) fn fact_fields(fact: &Fact, cx: &ViewContext<'_>) -> Vec<FactFields> {
+    let mut entries = tell(fact, &cx.seen.directory);
+    let fields = entries.iter_mut().flat_map(|entry| &mut entry.fields);
     for (_, client) in fields.filter(|(name, _)| *name == "client") {
-        let shown = client_name(scene.lang, client).to_owned();
-        *client = shown;
+        let name = client_name(cx.lang, client).to_owned();
+        *client = name;
     }
-    all
+    entries
 }
 
-/// The most important thing that a fact says, with its sign.
-pub(super) fn first_said(fact: &Fact, scene: &Scene<'_>) -> Text {
-    told(fact, scene).first().map_or_else(Text::default, |told| said(told, scene))
+/// Formats the most important part of a fact, with its status symbol.
+pub(super) fn fact_summary(fact: &Fact, cx: &ViewContext<'_>) -> Text {
+    fact_fields(fact, cx).first().map_or_else(Text::default, |fields| fact_text(fields, cx))
 }
 
-/// How long ago something was: `62 s`, `5 dk 3 s`.
-pub(super) fn age(since: Option<SimTime>, scene: &Scene<'_>) -> String {
+/// Formats an age, such as `62 s` or `5 dk 3 s`.
+pub(super) fn format_age(since: Option<SimTime>, cx: &ViewContext<'_>) -> String {
     let Some(since) = since else { return "-".to_owned() };
-    let span = scene.run.now().since(since);
+    let span = cx.run.now().since(since);
     match span.as_secs() {
         secs if secs < 120 => format!("{secs} s"),
         secs if secs < 7_200 => match secs % 60 {
-            0 => format!("{} {}", secs / 60, minutes(scene)),
-            rest => format!("{} {} {rest} s", secs / 60, minutes(scene)),
+            0 => format!("{} {}", secs / 60, minutes_unit(cx)),
+            rest => format!("{} {} {rest} s", secs / 60, minutes_unit(cx)),
         },
-        secs => format!("{} {}", number_format::count(scene.lang, secs / 60), minutes(scene)),
+        secs => format!("{} {}", number_format::count(cx.lang, secs / 60), minutes_unit(cx)),
     }
 }
 
-fn minutes(scene: &Scene<'_>) -> &'static str {
-    ObjectWords::Minutes.text(scene.lang)
+fn minutes_unit(cx: &ViewContext<'_>) -> &'static str {
+    ObjectWords::Minutes.text(cx.lang)
 }
 
-/// A share of a hundred thousand, with its sign where the language puts it. What is not the whole
-/// never reads as 100: the rest is cut off.
-pub(super) fn share(lang: Lang, of_100_000: u64) -> String {
+/// Formats parts per 100,000 as a localized percentage. Rounds down, so only the full amount shows as 100.
+pub(super) fn format_percent(lang: Lang, of_100_000: u64) -> String {
     let number = number_format::tenths(lang, of_100_000 / 100);
     match lang {
         Lang::Tr => format!("%{number}"),
@@ -132,7 +128,7 @@ pub(super) fn share(lang: Lang, of_100_000: u64) -> String {
     }
 }
 
-/// How a node stands: its role on the page, and the word.
+/// The display style and status label of a node.
 pub(super) fn node_state(node: &Node) -> (Role, &'static str) {
     match node.status.conditions.status(&well_known_constants::READY) {
         Some(ConditionStatus::True) => (Role::Good, "Ready"),
@@ -141,41 +137,39 @@ pub(super) fn node_state(node: &Node) -> (Role, &'static str) {
     }
 }
 
-/// When a node has last renewed its Lease. It is read from etcd: of a large cluster the model keeps
-/// no Leases.
-pub(super) fn last_heartbeat(scene: &Scene<'_>, node: &Str) -> Option<SimTime> {
+/// When a node last renewed its Lease. Reads from etcd, because the model omits Leases in large clusters.
+pub(super) fn last_heartbeat(cx: &ViewContext<'_>, node: &Str) -> Option<SimTime> {
     let key = ObjectKey::new(well_known_constants::NS_KUBE_NODE_LEASE, node.clone());
-    let lease = scene.run.sim().world().find(Kind::Lease, &key)?;
+    let lease = cx.run.sim().world().find(Kind::Lease, &key)?;
     Some(Lease::of(&lease)?.spec.renew_time?.0)
 }
 
-/// How a pod stands: its role on the page, and kubectl's word.
+/// The display style of a pod, and its status as kubectl prints it.
 pub(super) fn pod_state(pod: &Pod, model: &Model) -> (Role, String) {
     let state = PodState::of(pod);
     let node = &pod.spec.node_name;
-    let heard = node.is_empty() || state.ended || is_heard(node, model);
-    (role_where(&state, node, heard), state.word.into_owned())
+    let is_ready = node.is_empty() || state.ended || is_node_ready(node, model);
+    (pod_role(&state, node, is_ready), state.word.into_owned())
 }
 
-/// How many pods of a workload are available, and how many it wants.
+/// The available and desired replicas of a workload.
 pub(super) fn availability(object: &Object) -> Option<(i32, i32)> {
-    if let Object::Deployment(it) = object {
-        return Some((it.status.available_replicas, it.spec.replicas));
+    if let Object::Deployment(deployment) = object {
+        return Some((deployment.status.available_replicas, deployment.spec.replicas));
     }
-    object.progress().map(|it| (it.available, it.wanted))
+    object.progress().map(|progress| (progress.available, progress.wanted))
 }
 
-/// Whether a node tells of itself.
-pub(super) fn is_heard(node: &Str, model: &Model) -> bool {
+pub(super) fn is_node_ready(node: &Str, model: &Model) -> bool {
     let found = model.get(Kind::Node, &ObjectKey::new("", node.clone())).and_then(Node::of);
     found.is_some_and(|node| node_state(node).0 == Role::Good)
 }
 
-/// The role of a pod's state on its node.
+/// The display style for a pod's state.
 ///
-/// What is told of a pod on a node that nobody hears is only the last that was heard.
-pub(super) fn role_where(state: &PodState, node: &str, heard: bool) -> Role {
-    if !heard && !node.is_empty() && !state.ended {
+/// If the node is not ready, the pod's status may be stale and is shown as unknown.
+pub(super) fn pod_role(state: &PodState, node: &str, is_ready: bool) -> Role {
+    if !is_ready && !node.is_empty() && !state.ended {
         return Role::Unknown;
     }
     match state.health {
@@ -187,22 +181,26 @@ pub(super) fn role_where(state: &PodState, node: &str, heard: bool) -> Role {
     }
 }
 
-/// How many pods are in which state.
-pub(super) type States<'a> = OrderedMap<(Role, &'a str), usize>;
+/// The number of pods in each state.
+pub(super) type StateCounts<'a> = OrderedMap<(Role, &'a str), usize>;
 
-/// Adds the pods of a node.
-pub(super) fn count_states<'a>(states: &mut States<'a>, node: &str, all: &'a [Alike], heard: bool) {
-    for alike in all {
-        let role = role_where(&alike.state, node, heard);
-        *states.entry((role, &alike.state.word)).or_default() += alike.pods;
+/// Adds a node's pods to the counts.
+pub(super) fn count_states<'a>(
+    states: &mut StateCounts<'a>,
+    node: &str,
+    groups: &'a [Alike],
+    is_ready: bool,
+) {
+    for group in groups {
+        let role = pod_role(&group.state, node, is_ready);
+        *states.entry((role, &group.state.word)).or_default() += group.pods;
     }
 }
 
-/// All pods by state.
-pub(super) fn all_states(model: &Model) -> States<'_> {
-    let mut states = States::new();
-    for (node, all) in model.tally().nodes() {
-        count_states(&mut states, node, all, is_heard(node, model));
+pub(super) fn count_all_pod_states(model: &Model) -> StateCounts<'_> {
+    let mut states = StateCounts::new();
+    for (node, groups) in model.tally().nodes() {
+        count_states(&mut states, node, groups, is_node_ready(node, model));
     }
     states
 }
@@ -213,18 +211,17 @@ pub(super) fn ready_containers(pod: &Pod) -> String {
     format!("{ready}/{}", pod.spec.containers.len())
 }
 
-/// How often a pod's containers were started again.
-pub(super) fn restarts(pod: &Pod) -> i32 {
+pub(super) fn restart_count(pod: &Pod) -> i32 {
     pod.status.container_statuses.iter().map(|status| status.restart_count).sum()
 }
 
-/// Whether the process in a slot handles events.
-pub(super) fn is_alive(scene: &Scene<'_>, slot: Slot) -> bool {
-    scene.run.sim().state(slot) == ActorState::Running
+/// Whether the process is neither crashed nor paused.
+pub(super) fn is_alive(cx: &ViewContext<'_>, slot: Slot) -> bool {
+    cx.run.sim().state(slot) == ActorState::Running
 }
 
-/// What names are sorted by: n2 stands before n10.
-pub(super) fn in_order(name: &str) -> (&str, u64) {
-    let stem = name.trim_end_matches(|letter: char| letter.is_ascii_digit());
+/// A sort key that orders `n2` before `n10`.
+pub(super) fn natural_sort_key(name: &str) -> (&str, u64) {
+    let stem = name.trim_end_matches(|ch: char| ch.is_ascii_digit());
     (stem, name[stem.len()..].parse().unwrap_or(0))
 }

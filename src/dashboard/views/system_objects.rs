@@ -1,15 +1,15 @@
-//! Decides which objects of the cluster itself are folded into one row.
+//! Decides which system objects are collapsed into one row.
 
 use crate::api::{Object, ObjectKey, Time, rbac, well_known_constants};
-use crate::dashboard::page_model::{Block, Link, Role, Target, Text};
-use crate::dashboard::view_context::Scene;
+use crate::dashboard::page_model::{Block, ChainLink, Role, Target, Text};
+use crate::dashboard::view_context::ViewContext;
 use crate::observe::{PodState, What};
 use crate::wire::Note;
 
 use super::shared_helpers::{availability, pod_state};
 
-/// What the name of an unfolded page ends with.
-pub(super) const UNFOLDED: &str = "/system";
+/// The name suffix of a page that shows system objects.
+pub(super) const EXPANDED_SUFFIX: &str = "/system";
 
 /// Whether an object lives in one of the namespaces that Kubernetes reserves.
 ///
@@ -18,65 +18,67 @@ pub(super) fn is_system(key: &ObjectKey) -> bool {
     key.namespace.starts_with("kube-")
 }
 
-/// The row that stands for what is folded; it opens the page called `name` with everything in it.
-pub(super) fn folded_row(name: &str, text: String) -> Block {
-    let target = Some(Target::Named(format!("{name}{UNFOLDED}")));
+/// The placeholder row for collapsed objects. It opens the expanded version of page `name`.
+pub(super) fn collapsed_row(name: &str, text: String) -> Block {
+    let target = Some(Target::Named(format!("{name}{EXPANDED_SUFFIX}")));
     let text = Text::new(Role::Faint, text);
-    Block::Chain(vec![Link { target, depth: 0, at: String::new(), text }])
+    Block::Chain(vec![ChainLink { target, depth: 0, at: String::new(), text }])
 }
 
-/// Tells which system objects stay in sight.
-pub(super) struct Fold<'s> {
-    scene: &'s Scene<'s>,
-    /// The scenario's title, and the faults and commands that were aimed at the system.
+/// Decides which system objects stay visible.
+pub(super) struct SystemObjectFilter<'s> {
+    cx: &'s ViewContext<'s>,
+    /// The scenario's title, and the faults and commands that mention `kube-system`.
     mentions: Vec<String>,
 }
 
-impl<'s> Fold<'s> {
-    pub(super) fn new(scene: &'s Scene<'s>) -> Self {
-        let aimed = scene.seen.facts.iter().filter_map(|(_, fact)| match &fact.what {
+impl<'s> SystemObjectFilter<'s> {
+    pub(super) fn new(cx: &'s ViewContext<'s>) -> Self {
+        let targets = cx.seen.facts.iter().filter_map(|(_, fact)| match &fact.what {
             What::Noted(Note::Fault { target, .. }) => Some(target.as_str()),
             What::Noted(Note::Kubectl { command, .. }) => Some(command.as_str()),
             What::Noted(_) | What::Changed(_) => None,
         });
         let system = well_known_constants::NS_KUBE_SYSTEM;
-        let aimed = aimed.filter(|text| text.contains(system.as_str()));
-        let all = aimed.chain([scene.run.plan().title.as_str()]);
-        Fold { scene, mentions: all.map(str::to_lowercase).collect() }
+        let targets = targets.filter(|text| text.contains(system.as_str()));
+        let texts = targets.chain([cx.run.plan().title.as_str()]);
+        SystemObjectFilter { cx, mentions: texts.map(str::to_lowercase).collect() }
     }
 
-    /// Whether an object is the system's, healthy, and not what the scenario is about.
+    /// Whether an object is a healthy system object that is irrelevant to the scenario.
     pub(super) fn hides(&self, object: &Object) -> bool {
         let key = object.key();
         let is_role = object.kind().group() == crate::api::Kind::Role.group();
-        let is_of_system =
-            is_system(&key) || is_role && rbac::is_default_object(object.kind(), &key);
-        is_of_system && self.is_healthy(object) && !self.is_subject(object)
+        let is_builtin = is_system(&key) || is_role && rbac::is_default_object(object.kind(), &key);
+        is_builtin && self.is_healthy(object) && !self.is_relevant_to_scenario(object)
     }
 
-    /// The same for what a row or a cell stands for.
+    /// Like `hides`, for the target of a row or cell.
     pub(super) fn hides_target(&self, target: Option<&Target>) -> bool {
         matches!(target, Some(Target::Object(kind, key))
-            if self.scene.seen.model.get(*kind, key).is_some_and(|object| self.hides(object)))
+            if self.cx.seen.model.get(*kind, key).is_some_and(|object| self.hides(object)))
     }
 
     fn is_healthy(&self, object: &Object) -> bool {
         if let Object::Pod(pod) = object {
-            let role = pod_state(pod, &self.scene.seen.model).0;
+            let role = pod_state(pod, &self.cx.seen.model).0;
             return role == Role::Good || role != Role::Bad && PodState::of(pod).ended;
         }
-        availability(object).is_none_or(|(have, wanted)| have >= wanted)
+        availability(object).is_none_or(|(available, desired)| available >= desired)
     }
 
-    /// Whether the scenario names it or its workload, or it is a pod that was born after a fault.
-    fn is_subject(&self, object: &Object) -> bool {
+    /// Whether the scenario mentions the object or its workload, or the object is a pod created after a
+    /// fault.
+    fn is_relevant_to_scenario(&self, object: &Object) -> bool {
         let meta = object.meta();
-        let born = meta.creation_timestamp.map(|Time(at)| at);
-        let is_new = self.scene.seen.facts.first_fault().is_some_and(|at| born >= Some(at));
-        // `coredns-5d78c-x2x4z` belongs to `coredns`; the `kube` of `kube-proxy` names nothing.
+        let created = meta.creation_timestamp.map(|Time(at)| at);
+        let is_new = self.cx.seen.facts.first_fault().is_some_and(|at| created >= Some(at));
+        // `coredns-5d78c-x2x4z` matches `coredns`. Short prefixes, such as `kube` in `kube-proxy`, are
+        // ignored.
         let stems =
             std::iter::successors(Some(meta.name.as_str()), |name| Some(name.rsplit_once('-')?.0));
-        let label = meta.labels.iter().find(|(key, _)| *key == "k8s-app").map(|it| it.1.as_str());
+        let label =
+            meta.labels.iter().find(|(key, _)| *key == "k8s-app").map(|label| label.1.as_str());
         let mut names = stems.take(3).chain(label).filter(|name| name.len() > "system".len());
         is_new && matches!(object, Object::Pod(_))
             || names.any(|name| self.mentions.iter().any(|text| text.contains(name)))

@@ -1,10 +1,10 @@
 //! The causal chain view (Neden?): the causes of an object's state, a fact, a process or a message.
 
 use crate::api::{ConditionStatus, Kind, Node, ObjectKey, Resource as _, well_known_constants};
-use crate::dashboard::autoscaling::{Cause, behind_scaling};
-use crate::dashboard::page_model::{Block, Link, Page, Role, Target, Text};
-use crate::dashboard::picture::Entry;
-use crate::dashboard::view_context::Scene;
+use crate::dashboard::autoscaling::{CausalLink, extend_with_scaling_causes};
+use crate::dashboard::page_model::{Block, ChainLink, Page, Role, Target, Text};
+use crate::dashboard::picture::RecentEvent;
+use crate::dashboard::view_context::ViewContext;
 use crate::kernel::KernelNote;
 use crate::kernel::Slot;
 use crate::narration::fact_sentence;
@@ -15,206 +15,226 @@ use crate::texts::Key as _;
 use crate::texts::dashboard::views::why::WhyWords;
 use crate::wire::Note;
 
-use super::shared_helpers::{first_said, last_heartbeat, process_name};
+use super::shared_helpers::{fact_summary, last_heartbeat, process_name};
 
-/// The page of reasons for `target`, the latest first.
+/// Builds the page that lists the causes of `target`, latest first.
 #[must_use]
-pub fn why(scene: &Scene<'_>, target: &Target) -> Page {
-    if let Some(page) = of_view(scene, target) {
+pub fn causes_page(cx: &ViewContext<'_>, target: &Target) -> Page {
+    if let Some(page) = view_specific_page(cx, target) {
         return page;
     }
-    let facts = &scene.seen.facts;
+    let facts = &cx.seen.facts;
     let (title, reasons) = match target {
         Target::Object(kind, key) => {
-            (fact_sentence::object(*kind, key), of_object(scene, *kind, key))
+            (fact_sentence::object(*kind, key), object_causes(cx, *kind, key))
         }
-        Target::Fact(id) => (String::new(), known(scene, Some(*id))),
+        Target::Fact(id) => (String::new(), fact_causes(cx, Some(*id))),
         Target::Process(slot) => {
-            (process_name(scene, *slot), known(scene, of_process(scene, *slot)))
+            (process_name(cx, *slot), fact_causes(cx, key_fact_of_process(cx, *slot)))
         }
         Target::Message(event) | Target::Call(event) => {
-            (String::new(), known(scene, facts.behind(*event)))
+            (String::new(), fact_causes(cx, facts.behind(*event)))
         }
         Target::Moment(_) | Target::Named(_) => (String::new(), Vec::new()),
     };
-    let prose = |key: WhyWords| Block::Prose(vec![Text::new(Role::Faint, key.text(scene.lang))]);
+    let prose = |key: WhyWords| Block::Prose(vec![Text::new(Role::Faint, key.text(cx.lang))]);
     let blocks = match reasons.as_slice() {
         [] => vec![prose(WhyWords::Nothing)],
         _ => {
-            let links = links(scene, &reasons);
+            let links = cause_links(cx, &reasons);
             let note = if links.len() > 1 { WhyWords::HowToRead } else { WhyWords::Alone };
             vec![Block::Chain(links), prose(note)]
         }
     };
-    // What the cluster itself wrote about it stands beside what Prova knows.
+    // Show the cluster's Events next to the simulator's causal chain.
     let events = if let Target::Object(kind, key) = target {
-        super::object_detail::last_events(scene, *kind, key)
+        super::object_detail::last_events(cx, *kind, key)
     } else {
         Vec::new()
     };
     Page { title: Text::new(Role::Strong, title), blocks: [blocks, events].concat() }
 }
 
-/// The reasons for what only its own view knows.
-fn of_view(scene: &Scene<'_>, target: &Target) -> Option<Page> {
+/// Explains targets that only a specific view can resolve.
+fn view_specific_page(cx: &ViewContext<'_>, target: &Target) -> Option<Page> {
     match target {
-        Target::Call(id) => super::api_requests::why(scene, *id),
+        Target::Call(id) => super::api_requests::explain_call(cx, *id),
         Target::Named(name) => {
-            let asked = [super::etcd::why, super::controllers::why, super::request_details::why];
-            asked.iter().find_map(|why| why(scene, name))
+            let explainers = [
+                super::etcd::explain_key,
+                super::controllers::explain_controller,
+                super::request_details::explain_client,
+            ];
+            explainers.iter().find_map(|explain| explain(cx, name))
         }
-        Target::Object(kind, key) => super::map::why_by_hand(scene, *kind, key),
+        Target::Object(kind, key) => super::map::why_by_hand(cx, *kind, key),
         Target::Fact(_) | Target::Process(_) | Target::Message(_) | Target::Moment(_) => None,
     }
 }
 
-/// The chain behind an object, as a part of another page; none where nothing was seen of it.
-pub(super) fn behind_object(scene: &Scene<'_>, kind: Kind, key: &ObjectKey) -> Option<Block> {
-    let reasons = of_object(scene, kind, key);
-    (!reasons.is_empty()).then(|| Block::Chain(links(scene, &reasons)))
+/// An object's causal chain for embedding in another page, or `None` if no facts concern it.
+pub(super) fn object_cause_chain(
+    cx: &ViewContext<'_>,
+    kind: Kind,
+    key: &ObjectKey,
+) -> Option<Block> {
+    let reasons = object_causes(cx, kind, key);
+    (!reasons.is_empty()).then(|| Block::Chain(cause_links(cx, &reasons)))
 }
 
-/// What else is known, for a column that has room: the object itself, and what the cluster wrote
-/// last.
+/// Extra content for a side panel: the object's state and the cluster's latest Events.
 #[must_use]
-pub fn known_beside(scene: &Scene<'_>, target: Option<&Target>) -> Vec<Block> {
-    const EVENTS: usize = 12;
-    const LONG: usize = 100;
+pub fn side_panel_blocks(cx: &ViewContext<'_>, target: Option<&Target>) -> Vec<Block> {
+    const EVENTS_MAX: usize = 12;
+    const VALUE_LEN_MAX: usize = 100;
     let mut blocks = Vec::new();
     if let Some(Target::Object(kind, key)) = target
-        && let Some(object) = scene.seen.model.get(*kind, key)
+        && let Some(object) = cx.seen.model.get(*kind, key)
     {
-        // What fills half the column says less than what it pushes out.
-        let rows = object_state::rows(object, &scene.seen.model, scene.lang).into_iter();
-        let rows = rows.filter(|(_, value)| value.chars().count() <= LONG);
+        // Skip long values, which would push out more useful rows.
+        let rows = object_state::rows(object, &cx.seen.model, cx.lang).into_iter();
+        let rows = rows.filter(|(_, value)| value.chars().count() <= VALUE_LEN_MAX);
         let rows = rows.map(|(label, value)| (label.to_owned(), Text::plain(value)));
         blocks.push(Block::Heading(Text::new(Role::Title, fact_sentence::object(*kind, key))));
         blocks.push(Block::Pairs(rows.collect()));
     }
-    let events = super::object_detail::recent_events(scene, EVENTS);
+    let events = super::object_detail::recent_events(cx, EVENTS_MAX);
     if !events.is_empty() {
-        // Alone they have their name on the panel.
-        let title = Text::new(Role::Title, WhyWords::Recent.text(scene.lang));
+        // Without a target, the panel's title serves as the heading.
+        let title = Text::new(Role::Title, WhyWords::Recent.text(cx.lang));
         blocks.extend(target.map(|_| Block::Heading(title)));
         blocks.push(Block::Prose(events));
     }
     blocks
 }
 
-/// So many lines fill the room of any page.
-const LINES: usize = 40;
+/// Enough lines to fill any page.
+const LINES_MAX: usize = 40;
 
-/// The last Events of the cluster as a page of their own; none where there are none.
+/// A page of the cluster's latest Events, or `None` if there are none.
 #[must_use]
-pub fn last_events(scene: &Scene<'_>) -> Option<Page> {
-    let events = super::object_detail::recent_events(scene, LINES);
-    let title = Text::new(Role::Faint, WhyWords::Recent.text(scene.lang));
+pub fn last_events(cx: &ViewContext<'_>) -> Option<Page> {
+    let events = super::object_detail::recent_events(cx, LINES_MAX);
+    let title = Text::new(Role::Faint, WhyWords::Recent.text(cx.lang));
     (!events.is_empty()).then(|| Page { title, blocks: vec![Block::Prose(events)] })
 }
 
-/// The lines below the map, and those before them, the newest first; none before anything has happened.
+/// A longer version of the map's event log, newest first, or `None` if it is empty.
 #[must_use]
-pub fn last_happened(scene: &Scene<'_>) -> Option<Page> {
-    let entries = super::map::recent_events::last(scene, LINES).into_iter().rev();
-    let link =
-        |one: Entry| Link { target: None, depth: 0, at: one.at, text: Text::plain(one.text) };
-    let links: Vec<Link> = entries.map(link).collect();
-    let title = Text::new(Role::Faint, WhyWords::Happened.text(scene.lang));
+pub fn recent_activity_page(cx: &ViewContext<'_>) -> Option<Page> {
+    let entries = super::map::recent_events::latest_entries(cx, LINES_MAX).into_iter().rev();
+    let link = |entry: RecentEvent| ChainLink {
+        target: None,
+        depth: 0,
+        at: entry.at,
+        text: Text::plain(entry.text),
+    };
+    let links: Vec<ChainLink> = entries.map(link).collect();
+    let title = Text::new(Role::Faint, WhyWords::Happened.text(cx.lang));
     (!links.is_empty()).then(|| Page { title, blocks: vec![Block::Chain(links)] })
 }
 
-/// What explains an object. A node whose machine has just died tells nothing of it yet: the fault
-/// that is newer than all that the cluster knows is the reason then.
-fn of_object(scene: &Scene<'_>, kind: Kind, key: &ObjectKey) -> Vec<Reason> {
-    let (facts, now) = (&scene.seen.facts, scene.run.now());
-    let told = explain_held(scene.seen, (kind, key), now);
+/// The causes of an object's state. A Node does not reflect a recent machine fault yet, so a fault newer than
+/// its last change is used instead.
+fn object_causes(cx: &ViewContext<'_>, kind: Kind, key: &ObjectKey) -> Vec<Reason> {
+    let (facts, now) = (&cx.seen.facts, cx.run.now());
+    let reasons = explain_held(cx.seen, (kind, key), now);
     let at = |id: FactId| facts.get(id).map(|fact| fact.at);
-    let struck = (kind == Kind::Node).then(|| facts.fault_on(&key.name)).flatten();
-    let unsaid = struck.filter(|id| {
+    let fault = (kind == Kind::Node).then(|| facts.fault_on(&key.name)).flatten();
+    let unreported = fault.filter(|id| {
         let since = at(*id);
-        since <= Some(now) && since > told.first().and_then(|newest| at(newest.fact))
+        since <= Some(now) && since > reasons.first().and_then(|newest| at(newest.fact))
     });
-    unsaid.map_or(told, |id| chain(facts, id))
+    unreported.map_or(reasons, |id| chain(facts, id))
 }
 
-/// The chain behind one fact, as a part of another page.
-pub(super) fn of_fact(scene: &Scene<'_>, id: FactId) -> Block {
-    Block::Chain(links(scene, &known(scene, Some(id))))
+/// A fact's causal chain for embedding in another page.
+pub(super) fn fact_cause_chain(cx: &ViewContext<'_>, id: FactId) -> Block {
+    Block::Chain(cause_links(cx, &fact_causes(cx, Some(id))))
 }
 
-/// The chain behind a fact that was seen already.
-fn known(scene: &Scene<'_>, id: Option<FactId>) -> Vec<Reason> {
-    let facts = &scene.seen.facts;
+/// The causes of a fact, or nothing if the fact has not been recorded yet.
+fn fact_causes(cx: &ViewContext<'_>, id: Option<FactId>) -> Vec<Reason> {
+    let facts = &cx.seen.facts;
     let id = id.filter(|id| facts.get(*id).is_some());
     id.map_or_else(Vec::new, |id| chain(facts, id))
 }
 
-/// The newest fact about the life of a process, about the fault on its machine or about its part in
-/// an election; else what it did last.
-fn of_process(scene: &Scene<'_>, slot: Slot) -> Option<FactId> {
-    let facts = &scene.seen.facts;
-    let about = |what: &What| match what {
+/// The newest fact about a process's lifecycle, host fault or Raft role. Falls back to its last action.
+fn key_fact_of_process(cx: &ViewContext<'_>, slot: Slot) -> Option<FactId> {
+    let facts = &cx.seen.facts;
+    let is_lifecycle = |kind: &What| match kind {
         What::Noted(Note::Kernel(
-            KernelNote::Crashed(it)
-            | KernelNote::Restarted(it)
-            | KernelNote::Paused(it)
-            | KernelNote::Resumed(it),
-        )) => *it == slot,
+            KernelNote::Crashed(actor)
+            | KernelNote::Restarted(actor)
+            | KernelNote::Paused(actor)
+            | KernelNote::Resumed(actor),
+        )) => *actor == slot,
         What::Noted(_) | What::Changed(_) => false,
     };
-    let life = facts.iter().filter(|(_, fact)| about(&fact.what)).last().map(|(id, _)| id);
-    let machine = scene.seen.directory.machine_of(slot);
+    let lifecycle =
+        facts.iter().filter(|(_, fact)| is_lifecycle(&fact.what)).last().map(|(id, _)| id);
+    let machine = cx.seen.directory.machine_of(slot);
     let fault = machine.and_then(|machine| facts.fault_on(&machine.name));
-    let did = || facts.iter().filter(|(_, fact)| fact.actor == slot).last().map(|(id, _)| id);
-    let votes = |fact: &Fact| fact.actor == slot && matches!(fact.what, What::Noted(Note::Raft(_)));
-    let role = facts.iter().filter(|(_, fact)| votes(fact)).last().map(|(id, _)| id);
-    life.or(fault).max(role).or_else(did)
+    let last_action =
+        || facts.iter().filter(|(_, fact)| fact.actor == slot).last().map(|(id, _)| id);
+    let is_raft =
+        |fact: &Fact| fact.actor == slot && matches!(fact.what, What::Noted(Note::Raft(_)));
+    let role = facts.iter().filter(|(_, fact)| is_raft(fact)).last().map(|(id, _)| id);
+    lifecycle.or(fault).max(role).or_else(last_action)
 }
 
-fn links(scene: &Scene<'_>, reasons: &[Reason]) -> Vec<Link> {
-    let facts = &scene.seen.facts;
-    let one = |reason: &Reason| {
+fn cause_links(cx: &ViewContext<'_>, reasons: &[Reason]) -> Vec<ChainLink> {
+    let facts = &cx.seen.facts;
+    let to_link = |reason: &Reason| {
         let fact = facts.get(reason.fact)?;
-        Some(Link {
+        Some(ChainLink {
             target: Some(Target::Fact(reason.fact)),
             depth: reason.depth,
-            at: number_format::moment(scene.lang, fact.at),
-            text: first_said(fact, scene),
+            at: number_format::moment(cx.lang, fact.at),
+            text: fact_summary(fact, cx),
         })
     };
-    let both = |Cause { reason, told }: Cause| match told {
-        None => [one(&reason), silence(scene, &reason)],
+    let to_links = |CausalLink { reason, description }: CausalLink| match description {
+        None => [to_link(&reason), missed_heartbeats_link(cx, &reason)],
         Some((at, text)) => {
-            let at = number_format::moment(scene.lang, at);
-            [Some(Link { target: None, depth: reason.depth, at, text: Text::plain(text) }), None]
+            let at = number_format::moment(cx.lang, at);
+            [
+                Some(ChainLink { target: None, depth: reason.depth, at, text: Text::plain(text) }),
+                None,
+            ]
         }
     };
-    behind_scaling(scene.run, reasons, scene.lang).into_iter().flat_map(both).flatten().collect()
+    extend_with_scaling_causes(cx.run, reasons, cx.lang)
+        .into_iter()
+        .flat_map(to_links)
+        .flatten()
+        .collect()
 }
 
-/// What lies between a fault and a node that is given up: heartbeats that did not come.
-fn silence(scene: &Scene<'_>, reason: &Reason) -> Option<Link> {
-    let fact = scene.seen.facts.get(reason.fact)?;
+/// Adds the missed heartbeats that link a fault to a node becoming `Unknown`.
+fn missed_heartbeats_link(cx: &ViewContext<'_>, reason: &Reason) -> Option<ChainLink> {
+    let fact = cx.seen.facts.get(reason.fact)?;
     let What::Changed(change) = &fact.what else { return None };
-    let given_up = |node: &Node| {
+    let is_unknown = |node: &Node| {
         node.status.conditions.status(&well_known_constants::READY)
             == Some(ConditionStatus::Unknown)
     };
-    let node = change.new.as_ref().and_then(Node::of).filter(|node| given_up(node))?;
-    // What else changes of a silent node has this behind it, and not in it.
-    if change.old.as_ref().and_then(Node::of).is_some_and(|node| given_up(node)) {
+    let node = change.new.as_ref().and_then(Node::of).filter(|node| is_unknown(node))?;
+    // Only the transition to `Unknown` gets this link, not later changes to the node.
+    if change.old.as_ref().and_then(Node::of).is_some_and(|node| is_unknown(node)) {
         return None;
     }
-    let last = last_heartbeat(scene, &node.metadata.name).filter(|last| *last < fact.at)?;
-    let grace = scene.run.sim().world().silence_allowed()?;
+    let last = last_heartbeat(cx, &node.metadata.name).filter(|last| *last < fact.at)?;
+    let grace = cx.run.sim().world().silence_allowed()?;
     let args = [
-        ("span", number_format::span(scene.lang, fact.at.since(last))),
-        ("grace", number_format::short(scene.lang, grace)),
+        ("span", number_format::span(cx.lang, fact.at.since(last))),
+        ("grace", number_format::short(cx.lang, grace)),
     ];
-    Some(Link {
+    Some(ChainLink {
         target: None,
         depth: reason.depth + 1,
-        at: number_format::moment(scene.lang, last),
-        text: Text::new(Role::Warning, WhyWords::Silence.fill(scene.lang, &args)),
+        at: number_format::moment(cx.lang, last),
+        text: Text::new(Role::Warning, WhyWords::Silence.fill(cx.lang, &args)),
     })
 }

@@ -3,22 +3,22 @@
 
 use crate::api::{Kind, ObjectKey};
 use crate::controllers::QueueStatus;
-use crate::dashboard::flow_diagram_model::{Diagram, Passing, Station};
+use crate::dashboard::flow_diagram_model::{Diagram, FlowStage, StageOutcome};
 use crate::dashboard::page_model::Role;
-use crate::dashboard::view_context::Scene;
+use crate::dashboard::view_context::ViewContext;
 use crate::narration::number_format;
 use crate::texts::Key as _;
 use crate::texts::Lang;
 use crate::texts::dashboard::views::controllers::ControllerWords;
 use crate::texts::dashboard::views::flow_diagrams::Loop as W;
 
-use super::shared_helpers::{age, headline};
+use super::shared_helpers::{format_age, status_line};
 
-/// So many names have a cell each.
+/// The maximum number of keys drawn as cells.
 const CELLS_MAX: usize = 8;
 
-/// Controllers whose queue holds another kind than the one that they are called after.
-const KINDS: [(&str, Kind); 16] = [
+/// Controllers whose queued kind cannot be derived from their name.
+const QUEUE_KINDS: [(&str, Kind); 16] = [
     ("certificatesigningrequest-approving", Kind::CertificateSigningRequest),
     ("certificatesigningrequest-signing", Kind::CertificateSigningRequest),
     ("disruption", Kind::PodDisruptionBudget),
@@ -37,35 +37,34 @@ const KINDS: [(&str, Kind); 16] = [
     ("ttl-after-finished", Kind::Job),
 ];
 
-/// One controller at a moment.
 #[derive(Debug)]
-pub(super) struct Controller {
+pub(super) struct ControllerSnapshot {
     pub(super) name: &'static str,
     pub(super) waiting: usize,
     pub(super) working: usize,
-    pub(super) desk: QueueStatus,
+    pub(super) queue: QueueStatus,
 }
 
-impl Controller {
-    /// The name without what all names end with.
-    pub(super) fn short(&self) -> &'static str {
+impl ControllerSnapshot {
+    /// The name without the `-controller` suffix.
+    pub(super) fn short_name(&self) -> &'static str {
         self.name.strip_suffix("-controller").unwrap_or(self.name)
     }
 
     pub(super) fn has_failed(&self) -> bool {
-        matches!(self.desk.last, Some((_, _, false)))
+        matches!(self.queue.last, Some((_, _, false)))
     }
 
-    /// The object that a name in its queue stands for; a name may say its kind itself: `Pod default/web`.
-    pub(super) fn object(&self, key: &str) -> Option<(Kind, ObjectKey)> {
-        let called = |name: &str| {
+    /// Resolves a queue key to an object. The key may include the kind, as in `Pod default/web`.
+    pub(super) fn resolve_key(&self, key: &str) -> Option<(Kind, ObjectKey)> {
+        let kind_named = |name: &str| {
             Kind::ALL.iter().copied().find(|kind| kind.name().eq_ignore_ascii_case(name))
         };
         let (kind, key) = match key.split_once(' ') {
-            Some((kind, key)) => (called(kind)?, key),
+            Some((kind, key)) => (kind_named(kind)?, key),
             None => {
-                let other = KINDS.iter().find(|(name, _)| *name == self.short());
-                (other.map(|(_, kind)| *kind).or_else(|| called(self.short()))?, key)
+                let other = QUEUE_KINDS.iter().find(|(name, _)| *name == self.short_name());
+                (other.map(|(_, kind)| *kind).or_else(|| kind_named(self.short_name()))?, key)
             }
         };
         let (namespace, name) = key.split_once('/').unwrap_or(("", key));
@@ -73,8 +72,7 @@ impl Controller {
     }
 }
 
-/// A name of a queue as people read it.
-pub(super) fn shown(key: &str, lang: Lang) -> String {
+pub(super) fn format_queue_key(key: &str, lang: Lang) -> String {
     match key.split_once(' ') {
         _ if key == "*" => W::Everything.text(lang).to_owned(),
         Some(("zone", "")) => W::Nodes.text(lang).to_owned(),
@@ -83,49 +81,57 @@ pub(super) fn shown(key: &str, lang: Lang) -> String {
     }
 }
 
-/// A cell for each of so many names, and their number.
-pub(super) fn cells(count: usize, lang: Lang) -> String {
+/// Draws one cell per key, followed by the count.
+pub(super) fn count_bar(count: usize, lang: Lang) -> String {
     let cells = "■".repeat(count.min(CELLS_MAX));
     format!("{cells} {}", number_format::count(lang, count as u64)).trim_start().to_owned()
 }
 
-/// The way of a name through a controller.
-pub(super) fn diagram(scene: &Scene<'_>, it: &Controller) -> Diagram {
-    let (lang, desk) = (scene.lang, &it.desk);
-    let first = |keys: &[String]| keys.first().map(|key| shown(key, lang)).unwrap_or_default();
-    let holder = |name: W, count: usize, none: W| match count {
-        0 => Station::new(name.text(lang), Passing::Plain, &format!("□ {}", none.text(lang))),
-        _ => Station::new(name.text(lang), Passing::Plain, &cells(count, lang)),
+/// Draws the flow of a key through a controller.
+pub(super) fn build_diagram(cx: &ViewContext<'_>, controller: &ControllerSnapshot) -> Diagram {
+    let (lang, queue) = (cx.lang, &controller.queue);
+    let first =
+        |keys: &[String]| keys.first().map(|key| format_queue_key(key, lang)).unwrap_or_default();
+    let station = |name: W, count: usize, none: W| match count {
+        0 => {
+            FlowStage::new(name.text(lang), StageOutcome::Plain, &format!("□ {}", none.text(lang)))
+        }
+        _ => FlowStage::new(name.text(lang), StageOutcome::Plain, &count_bar(count, lang)),
     };
-    let later = desk
+    let later = queue
         .delayed
         .first()
         .map(|(at, _)| W::Later.fill(lang, &[("at", number_format::moment(lang, *at))]));
     let last = W::Last.text(lang);
-    let last = match &desk.last {
-        None => Station::new(last, Passing::Skipped, ControllerWords::Never.text(lang)),
-        Some((at, key, well)) => {
-            let (passing, word) =
-                if *well { (Passing::Passes, W::Done) } else { (Passing::Holds, W::Failed) };
-            let ago = W::Ago.fill(lang, &[("span", age(Some(*at), scene))]);
-            Station::new(last, passing, word.text(lang)).and(&shown(key, lang)).and(&ago)
+    let last = match &queue.last {
+        None => FlowStage::new(last, StageOutcome::Skipped, ControllerWords::Never.text(lang)),
+        Some((at, key, succeeded)) => {
+            let (passing, label) = if *succeeded {
+                (StageOutcome::Passes, W::Done)
+            } else {
+                (StageOutcome::Holds, W::Failed)
+            };
+            let ago = W::Ago.fill(lang, &[("span", format_age(Some(*at), cx))]);
+            FlowStage::new(last, passing, label.text(lang))
+                .and(&format_queue_key(key, lang))
+                .and(&ago)
         }
     };
     let stations = vec![
-        Station::new(W::Watches.text(lang), Passing::Plain, W::Watch.text(lang))
+        FlowStage::new(W::Watches.text(lang), StageOutcome::Plain, W::Watch.text(lang))
             .and(W::Tells.text(lang)),
-        holder(W::Queue, it.waiting, W::Empty)
-            .and(&first(&desk.waiting))
+        station(W::Queue, controller.waiting, W::Empty)
+            .and(&first(&queue.waiting))
             .and(&later.unwrap_or_default()),
-        holder(W::Workers, it.working, W::Idle).and(&first(&desk.working)),
+        station(W::Workers, controller.working, W::Idle).and(&first(&queue.working)),
         last,
     ];
-    let (role, key) = match it.waiting + it.working {
-        _ if it.has_failed() => (Role::Warning, W::SaysFailed),
+    let (role, key) = match controller.waiting + controller.working {
+        _ if controller.has_failed() => (Role::Warning, W::SaysFailed),
         0 => (Role::Good, W::SaysIdle),
         _ => (Role::Starting, W::SaysBusy),
     };
-    let (waiting, working) = (it.waiting.to_string(), it.working.to_string());
-    let args = [("name", it.short()), ("waiting", &waiting), ("working", &working)];
-    Diagram { target: None, says: headline(scene, role, &key.fill(lang, &args)), stations }
+    let (waiting, working) = (controller.waiting.to_string(), controller.working.to_string());
+    let args = [("name", controller.short_name()), ("waiting", &waiting), ("working", &working)];
+    Diagram { target: None, says: status_line(cx, role, &key.fill(lang, &args)), stations }
 }

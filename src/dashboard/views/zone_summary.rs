@@ -1,59 +1,61 @@
 //! The node list of a large cluster: one box per zone, with counts by state.
 //!
-//! It adds up nodes, never pods, however many there are: a key must be answered within a frame.
+//! It iterates over nodes, never over pods, so that a key press is handled within one frame.
 
 use crate::api::Node;
 use crate::api::Str;
-use crate::dashboard::page_model::{Cell, Group, Machine, Role, Target, Text};
-use crate::dashboard::view_context::Scene;
+use crate::dashboard::page_model::{Cell, MachineBox, MachineGroup, Role, Target, Text};
+use crate::dashboard::view_context::ViewContext;
 use crate::kernel::OrderedMap;
 use crate::observe::{Alike, Asked};
 use crate::texts::Key as _;
 use crate::texts::dashboard::views::cluster_map::MapWords;
 
 use super::resource_request_bars;
-use super::shared_helpers::{States, count_states, node_state};
+use super::shared_helpers::{StateCounts, count_states, node_state};
 
-/// The zones as boxes.
-pub(super) fn group(scene: &Scene<'_>, zones: &OrderedMap<Str, Vec<&Node>>) -> Group {
-    let machines = zones.iter().map(|(zone, nodes)| machine(scene, zone, nodes)).collect();
-    Group { title: Text::new(Role::Title, MapWords::Nodes.text(scene.lang)), machines }
+pub(super) fn zone_group(
+    cx: &ViewContext<'_>,
+    zones: &OrderedMap<Str, Vec<&Node>>,
+) -> MachineGroup {
+    let machines = zones.iter().map(|(zone, nodes)| zone_box(cx, zone, nodes)).collect();
+    MachineGroup { title: Text::new(Role::Title, MapWords::Nodes.text(cx.lang)), machines }
 }
 
-/// A zone with what runs there.
-fn machine(scene: &Scene<'_>, zone: &str, nodes: &[&Node]) -> Machine {
-    let tally = scene.seen.model.tally();
-    let (mut pods, mut asked) = (States::new(), Asked::default());
-    let mut states = States::new();
+/// Summarizes a zone's nodes, pods and resource requests.
+fn zone_box(cx: &ViewContext<'_>, zone: &str, nodes: &[&Node]) -> MachineBox {
+    let tally = cx.seen.model.tally();
+    let (mut pods, mut requested) = (StateCounts::new(), Asked::default());
+    let mut states = StateCounts::new();
     for node in nodes {
-        let (role, word) = node_state(node);
-        *states.entry((role, word)).or_default() += 1;
+        let (role, status) = node_state(node);
+        *states.entry((role, status)).or_default() += 1;
         let name = &node.metadata.name;
-        let here = tally.on(name);
-        count_states(&mut pods, name, here, role == Role::Good);
-        asked = asked.and(Alike::asked(here));
+        let groups = tally.on(name);
+        count_states(&mut pods, name, groups, role == Role::Good);
+        requested = requested.and(Alike::asked(groups));
     }
-    let notes = states.iter().map(|((role, word), count)| {
-        let args = [("count", count.to_string()), ("state", (*word).to_owned())];
-        Text::state(*role, MapWords::NodesIn.fill(scene.lang, &args), scene.ascii)
+    let notes = states.iter().map(|((role, status), count)| {
+        let args = [("count", count.to_string()), ("state", (*status).to_owned())];
+        Text::state(*role, MapWords::NodesIn.fill(cx.lang, &args), cx.ascii)
     });
-    let name = if zone.is_empty() { MapWords::Nodes.text(scene.lang) } else { zone };
+    let name = if zone.is_empty() { MapWords::Nodes.text(cx.lang) } else { zone };
     let args = [("zone", name.to_owned()), ("count", nodes.len().to_string())];
-    Machine {
+    MachineBox {
         target: Some(Target::Named(format!("zone/{zone}"))),
-        title: Text::new(Role::Strong, MapWords::NodeCount.fill(scene.lang, &args)),
+        title: Text::new(Role::Strong, MapWords::NodeCount.fill(cx.lang, &args)),
         notes: notes.collect(),
-        bars: resource_request_bars::bars(nodes, asked, scene.lang),
-        cells: cells(&pods),
+        bars: resource_request_bars::resource_bars(nodes, requested, cx.lang),
+        cells: pod_state_cells(&pods),
     }
 }
 
-/// A cell for each state of these pods, with how many are in it.
-pub(super) fn cells(states: &States<'_>) -> Vec<Cell> {
-    let cell = |((role, word), count): (&(Role, &str), &usize)| Cell {
+/// One cell per pod state, with its count.
+pub(super) fn pod_state_cells(states: &StateCounts<'_>) -> Vec<Cell> {
+    let cell = |((role, status), count): (&(Role, &str), &usize)| Cell {
         target: Some(Target::Named("kind/Pod".to_owned())),
         role: *role,
-        name: (*word).to_owned(),
+        name: (*status).to_owned(),
         word: count.to_string(),
     };
     states.iter().map(cell).collect()

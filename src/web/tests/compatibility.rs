@@ -1,7 +1,7 @@
 //! Links and browser storage written by release 0.2.0 open with their content intact.
 
 use prova_course::{ExerciseState, learner_progress};
-use prova_dashboard::hosting::PROGRESS;
+use prova_dashboard::hosting::PROGRESS_FILE;
 use serde_json::json;
 
 use crate::page::{Files, Page, upload};
@@ -69,7 +69,7 @@ fn browser_storage_restores_the_lesson_the_progress_and_the_edited_file() {
     let mut page = Page::with(stored_files(), "exercise=09-a");
     page.button("edit");
     assert!(page.output("edit")["files"].to_string().contains("app: my-guess"));
-    let progress = learner_progress::parse(PROGRESS, &page.files[PROGRESS]).value;
+    let progress = learner_progress::parse(PROGRESS_FILE, &page.files[PROGRESS_FILE]).value;
     assert_eq!(progress.expect("valid progress").state("09-a-bos-rehber"), ExerciseState::Tried);
 }
 

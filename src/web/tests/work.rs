@@ -3,7 +3,7 @@
 use prova_course::learner_progress::parse;
 use prova_course::lesson_progress::LessonProgress;
 use prova_course::{ExerciseState, LearnerProgress, embedded_assets};
-use prova_dashboard::hosting::{LESSONS, PROGRESS};
+use prova_dashboard::hosting::{LESSONS_FILE, PROGRESS_FILE};
 use serde_json::json;
 
 use crate::page::{Files, MANIFEST, Page, text, upload};
@@ -16,7 +16,7 @@ fn asset(id: &str, file: &str) -> &'static str {
 }
 
 fn stored(page: &Page) -> LearnerProgress {
-    parse(PROGRESS, &page.files[PROGRESS]).value.expect("the program reads it")
+    parse(PROGRESS_FILE, &page.files[PROGRESS_FILE]).value.expect("the program reads it")
 }
 
 fn solved(id: &str) -> String {
@@ -82,14 +82,14 @@ fn kubectl_applies_a_dropped_file_and_edits_an_object() {
 fn the_place_in_a_lesson_survives_a_reload() {
     let mut page = Page::open("lesson=2");
     page.key("x");
-    assert!(page.files[LESSONS].contains("step: 1"), "{:?}", page.files);
+    assert!(page.files[LESSONS_FILE].contains("step: 1"), "{:?}", page.files);
     assert_eq!(Page::with(page.files.clone(), "").screen(), page.screen());
 }
 
 #[test]
 fn progress_from_another_tab_and_from_an_import_is_merged() {
-    let mut page = Page::with(Files::from([(PROGRESS.to_owned(), solved("01-a"))]), "home");
-    page.send(json!({"stored": {"name": PROGRESS, "text": solved("02-a"), "conflict": true}}));
+    let mut page = Page::with(Files::from([(PROGRESS_FILE.to_owned(), solved("01-a"))]), "home");
+    page.send(json!({"stored": {"name": PROGRESS_FILE, "text": solved("02-a"), "conflict": true}}));
     page.send(json!({"import": [upload("ilerleme (1).ron", &solved("03-a"))]}));
     assert_eq!(
         ["01-a", "02-a", "03-a"].map(|id| stored(&page).state(id)),
@@ -109,11 +109,12 @@ fn an_import_overwrites_nothing() {
 #[test]
 fn a_damaged_progress_is_set_aside_and_a_later_one_is_left_alone() {
     let damaged = solved("01-a") + "(";
-    let page = Page::with(Files::from([(PROGRESS.to_owned(), damaged.clone())]), "home");
-    assert_eq!(page.files[&format!("{PROGRESS}.bozuk")], damaged);
+    let page = Page::with(Files::from([(PROGRESS_FILE.to_owned(), damaged.clone())]), "home");
+    assert_eq!(page.files[&format!("{PROGRESS_FILE}.bozuk")], damaged);
     assert_eq!(stored(&page).state("01-a"), ExerciseState::Done);
 
-    let later = Files::from([(PROGRESS.to_owned(), "(version: 99, exercises: {})".to_owned())]);
+    let later =
+        Files::from([(PROGRESS_FILE.to_owned(), "(version: 99, exercises: {})".to_owned())]);
     let mut page = Page::with(later.clone(), "home");
     assert!(page.message().contains("later version"));
     page.send(json!({"import": [upload("ilerleme.ron", &solved("03-a"))]}));
@@ -132,12 +133,12 @@ fn lessons(guesses: &[(&str, usize)]) -> String {
 }
 
 fn stored_lessons(page: &Page) -> LessonProgress {
-    LessonProgress::parse(&page.files[LESSONS]).expect("the program reads it")
+    LessonProgress::parse(&page.files[LESSONS_FILE]).expect("the program reads it")
 }
 
 #[test]
 fn looking_at_a_quiz_leaves_the_place_in_its_lesson() {
-    let mut page = Page::with(Files::from([(LESSONS.to_owned(), lessons(&[]))]), "quiz=3");
+    let mut page = Page::with(Files::from([(LESSONS_FILE.to_owned(), lessons(&[]))]), "quiz=3");
     page.send(json!({"link": {"fragment": "lesson=4", "anyway": false}}));
     page.key("x");
     let stored = stored_lessons(&page);
@@ -147,7 +148,8 @@ fn looking_at_a_quiz_leaves_the_place_in_its_lesson() {
 
 #[test]
 fn an_import_keeps_the_guesses_made_here() {
-    let mut page = Page::with(Files::from([(LESSONS.to_owned(), lessons(&[("a", 1)]))]), "home");
+    let mut page =
+        Page::with(Files::from([(LESSONS_FILE.to_owned(), lessons(&[("a", 1)]))]), "home");
     page.send(json!({"import": [upload("dersler.ron", &lessons(&[("a", 0), ("b", 2)]))]}));
     let guesses = &stored_lessons(&page).chapters[CHAPTER].guesses;
     assert_eq!([guesses["a"], guesses["b"]], [1, 2]);

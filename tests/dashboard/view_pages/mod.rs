@@ -6,8 +6,8 @@ mod stage;
 use std::collections::BTreeSet;
 
 use prova::api::{Kind, ObjectKey};
-use prova::dashboard::page_model::{Arrow, Page, Row, Target, Tier};
-use prova::dashboard::view_context::{Filter, Scene};
+use prova::dashboard::page_model::{LaneArrow, Page, PageRow, SizeTier, Target};
+use prova::dashboard::view_context::{TextFilter, ViewContext};
 use prova::dashboard::views::VIEWS;
 use prova::kernel::{Detail, EventId};
 use prova::lab::{Options, Run};
@@ -108,11 +108,13 @@ fn after_a_write() -> Run {
 #[test]
 fn the_picture_of_messages_is_readable_and_true() {
     let run = after_a_write();
-    for (tier, most) in [(Tier::Small, 6), (Tier::Normal, 6), (Tier::Wide, 10), (Tier::Huge, 14)] {
+    for (tier, most) in
+        [(SizeTier::Small, 6), (SizeTier::Normal, 6), (SizeTier::Wide, 10), (SizeTier::Huge, 14)]
+    {
         let messages = page(&run, "messages", &Choice { tier, ..everything() });
         let lanes = lanes(&messages);
         assert!(lanes.lanes.len() <= most && lanes.lanes.len() > 2, "{:?}", lanes.lanes);
-        let sent = |arrow: &&Arrow| arrow.from != arrow.to;
+        let sent = |arrow: &&LaneArrow| arrow.from != arrow.to;
         assert!(lanes.arrows.iter().filter(sent).count() <= 60);
         assert!(lanes.arrows.iter().filter(sent).all(|arrow| !arrow.took.is_empty()));
         let known = deliveries(&run);
@@ -199,7 +201,7 @@ fn a_decision_names_the_chosen_node_and_why_the_others_fell() {
     let decided = rows(&scheduler, "Zaman");
     assert_eq!(decided.len(), 1);
     let Some(fact @ Target::Fact(_)) = decided[0].target.clone() else { panic!("a fact") };
-    for tier in [Tier::Small, Tier::Normal, Tier::Wide, Tier::Huge] {
+    for tier in [SizeTier::Small, SizeTier::Normal, SizeTier::Wide, SizeTier::Huge] {
         let choice = Choice { inside: Some(fact.clone()), tier, ..Choice::default() };
         let decision = page(&run, "scheduler", &choice);
         let rows = rows(&decision, "Düğüm");
@@ -209,11 +211,11 @@ fn a_decision_names_the_chosen_node_and_why_the_others_fell() {
         assert_eq!(winners[0][..2], [node.to_string(), "★ seçildi".to_owned()]);
         let total: i64 = winners[0][2].parse().expect("a total");
         let parts: i64 = match tier {
-            Tier::Small | Tier::Normal => winners[0][3]
+            SizeTier::Small | SizeTier::Normal => winners[0][3]
                 .split(" + ")
                 .filter_map(|part| part.rsplit(' ').next()?.parse::<i64>().ok())
                 .sum(),
-            Tier::Wide | Tier::Huge => {
+            SizeTier::Wide | SizeTier::Huge => {
                 winners[0][3..].iter().filter_map(|cell| cell.parse::<i64>().ok()).sum()
             }
         };
@@ -303,20 +305,20 @@ fn a_run_observed_in_brief_says_so() {
     let run = run_at("first-pod", secs(10));
     let directory = run.seen().expect("the run is observed").directory.clone();
     let brief = Observation::new(directory, Detail::Brief);
-    let (lang, filter) = (Lang::Tr, Filter::default());
+    let (lang, filter) = (Lang::Tr, TextFilter::default());
     for (id, wanted) in [
         ("messages", "yalnızca özet"),
         ("scheduler", "Henüz karar yok"),
         ("request", "Saklanan istek yok"),
     ] {
         let view = VIEWS.iter().find(|view| view.id == id).expect("a view");
-        let page = view.page(&Scene {
+        let page = view.page(&ViewContext {
             run: &run,
             seen: &brief,
             known: &brief,
             lang,
             ascii: false,
-            tier: Tier::Normal,
+            tier: SizeTier::Normal,
             chosen: None,
             inside: None,
             raw: false,
@@ -333,7 +335,8 @@ fn every_scenario_has_even_tables_in_the_largest_size() {
         let run = run_at(&name, secs(70));
         for id in ["messages", "raft", "scheduler", "request"] {
             for lang in [Lang::Tr, Lang::En] {
-                let choice = Choice { tier: Tier::Huge, lang, ascii: true, ..Choice::default() };
+                let choice =
+                    Choice { tier: SizeTier::Huge, lang, ascii: true, ..Choice::default() };
                 even(&page(&run, id, &choice), id);
             }
         }
@@ -343,7 +346,7 @@ fn every_scenario_has_even_tables_in_the_largest_size() {
 #[track_caller]
 fn even(page: &Page, id: &str) {
     for table in tables(page) {
-        let right = |row: &Row| row.cells.len() == table.columns.len();
+        let right = |row: &PageRow| row.cells.len() == table.columns.len();
         assert!(table.rows.iter().all(right), "{id}: {:?}", table.columns);
     }
     let text = letters(page, Lang::Tr);

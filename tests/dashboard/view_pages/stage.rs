@@ -2,9 +2,9 @@
 
 use std::sync::Arc;
 
-use prova::dashboard::page_model::{Block, Lanes, Page, Row, Table, Target, Text, Tier};
-use prova::dashboard::screen_reader::speak;
-use prova::dashboard::view_context::{Filter, Scene};
+use prova::dashboard::page_model::{Block, Lanes, Page, PageRow, SizeTier, Table, Target, Text};
+use prova::dashboard::screen_reader::describe_page;
+use prova::dashboard::view_context::{TextFilter, ViewContext};
 use prova::dashboard::views::VIEWS;
 use prova::kernel::{SimTime, Span};
 use prova::lab::{Options, Run};
@@ -45,9 +45,9 @@ pub(crate) fn secs(secs: u64) -> SimTime {
 pub(crate) struct Choice {
     pub(crate) inside: Option<Target>,
     pub(crate) chosen: Option<Target>,
-    pub(crate) filter: Filter,
+    pub(crate) filter: TextFilter,
     pub(crate) lang: Lang,
-    pub(crate) tier: Tier,
+    pub(crate) tier: SizeTier,
     pub(crate) ascii: bool,
 }
 
@@ -56,7 +56,7 @@ pub(crate) fn page(run: &Run, id: &str, choice: &Choice) -> Page {
     let seen = run.seen().expect("the run is observed");
     // Pictures have tests of their own; here the same is read as a list.
     let list = view.list.map(|list| Target::Named(list.to_owned()));
-    view.page(&Scene {
+    view.page(&ViewContext {
         run,
         seen,
         known: seen,
@@ -72,7 +72,7 @@ pub(crate) fn page(run: &Run, id: &str, choice: &Choice) -> Page {
 }
 
 pub(crate) fn letters(page: &Page, lang: Lang) -> String {
-    speak(page, lang).join("\n")
+    describe_page(page, lang).join("\n")
 }
 
 #[track_caller]
@@ -84,7 +84,7 @@ pub(crate) fn says(page: &Page, wanted: &[&str]) {
 }
 
 pub(crate) fn normal() -> Choice {
-    Choice { tier: Tier::Normal, ..Choice::default() }
+    Choice { tier: SizeTier::Normal, ..Choice::default() }
 }
 
 pub(crate) fn inside(target: Target) -> Choice {
@@ -92,7 +92,7 @@ pub(crate) fn inside(target: Target) -> Choice {
 }
 
 pub(crate) fn filtered(text: &str) -> Choice {
-    Choice { filter: Filter { text: text.to_owned() }, ..normal() }
+    Choice { filter: TextFilter { text: text.to_owned() }, ..normal() }
 }
 
 pub(crate) fn tables(page: &Page) -> Vec<&Table> {
@@ -129,13 +129,13 @@ pub(crate) fn lanes(page: &Page) -> &Lanes {
     lanes.expect("a picture of messages")
 }
 
-pub(crate) fn cells(row: &Row) -> Vec<String> {
+pub(crate) fn cells(row: &PageRow) -> Vec<String> {
     row.cells.iter().map(Text::letters).collect()
 }
 
 /// The rows of the table with this first heading.
 #[track_caller]
-pub(crate) fn rows<'p>(page: &'p Page, head: &str) -> Vec<&'p Row> {
+pub(crate) fn rows<'p>(page: &'p Page, head: &str) -> Vec<&'p PageRow> {
     let table = tables(page).into_iter().find(|table| table.columns[0].head == head);
     table.unwrap_or_else(|| panic!("a table of {head}")).rows.iter().collect()
 }

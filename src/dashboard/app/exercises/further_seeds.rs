@@ -1,50 +1,59 @@
-//! The further seeds on which a repair is played, so that luck alone solves nothing.
+//! Reruns an exercise solution with additional seeds, so that it cannot pass by luck.
 
 use crate::course::grading::CheckResult;
 use crate::dashboard::app::Effect;
 use crate::dashboard::app::ui_state::UiState;
-use crate::dashboard::exercise_panel::{Place, Seeds, Standing, fails_on_one_value, next_after};
+use crate::dashboard::exercise_panel::{
+    GradingStatus, SeedResults, TaskItem, fails_on_one_value, next_unfinished_exercise,
+};
 use crate::dashboard::page_model::{Role, Text};
-use crate::dashboard::selectable_lines::Stop;
+use crate::dashboard::selectable_lines::LineSelection;
 use crate::texts::Key as _;
 use crate::texts::dashboard::exercise_panel::Task as Say;
 
 use super::Exercises;
 
 impl Exercises {
-    /// Counts a further seed; the last one decides whether the exercise is solved.
-    pub(super) fn further(&mut self, ui: &mut UiState, seed: u64, lines: Vec<CheckResult>) {
-        let Some(sitting) = &mut self.sitting else { return };
-        let Standing::Judged(attempt) = &sitting.standing else { return };
-        let (first, seeds) = (attempt.verdict.passed(), &mut sitting.seeds);
+    /// Records the result of an additional seed. After the last one, decides whether the exercise is solved.
+    pub(super) fn record_seed_result(
+        &mut self,
+        ui: &mut UiState,
+        seed: u64,
+        lines: Vec<CheckResult>,
+    ) {
+        let Some(exercise_session) = &mut self.exercise_session else { return };
+        let GradingStatus::Judged(attempt) = &exercise_session.status else { return };
+        let (first_passed, seeds) = (attempt.verdict.passed(), &mut exercise_session.seeds);
         seeds.played += 1;
-        // A seed cannot mend what it does not examine, such as a rule about the manifests.
-        let is_examined = |failed: &CheckResult| {
+        // A seed cannot fix a check that it does not run, such as a rule about the manifests.
+        let is_checked = |failed: &CheckResult| {
             lines.iter().any(|line| line.name == failed.name)
-                && !fails_on_one_value(&sitting.exercise, failed)
+                && !fails_on_one_value(&exercise_session.exercise, failed)
         };
         let mut failed = attempt.verdict.lines.iter().filter(|line| !line.held);
-        if lines.iter().all(|line| line.held) && failed.all(is_examined) {
+        if lines.iter().all(|line| line.held) && failed.all(is_checked) {
             seeds.passed.push(seed);
-            // They come in any order; what is shown must not depend on it.
+            // Results arrive in any order, so sort them for a stable display.
             seeds.passed.sort_unstable();
-        } else if first && seeds.broken.as_ref().is_none_or(|(before, _)| seed < *before) {
+        } else if first_passed && seeds.broken.as_ref().is_none_or(|(before, _)| seed < *before) {
             seeds.broken = Some((seed, lines));
         }
         if let Some((seed, _)) = seeds.broken.as_ref().filter(|_| seeds.is_done()) {
-            let record = self.progress.exercises.get(&sitting.exercise.id);
-            sitting.revision = sitting.revision.with_failure(record, &sitting.text);
-            // The save was answered with what the first seed said.
-            let told = Say::SeedBroken.fill(ui.look.lang, &[("seed", seed.to_string())]);
-            return ui.tell(Role::Bad, told);
+            let record = self.progress.exercises.get(&exercise_session.exercise.id);
+            exercise_session.revision =
+                exercise_session.revision.with_failure(record, &exercise_session.text);
+            // So far the user has only seen the result of the first seed.
+            let message = Say::SeedBroken.fill(ui.look.lang, &[("seed", seed.to_string())]);
+            return ui.tell(Role::Bad, message);
         }
-        if first && seeds.is_done() {
-            let id = sitting.exercise.id.clone();
-            self.progress.solved(&id, &sitting.text, Seeds::all());
-            let next = next_after(&id, |id| self.progress.state(id));
-            let next = next.map(|next| Stop::On(Place::Exercise(next.to_owned()).target()));
-            if let Some(stage) = &mut ui.stage {
-                stage.task_pane.chosen = next;
+        if first_passed && seeds.is_done() {
+            let id = exercise_session.exercise.id.clone();
+            self.progress.solved(&id, &exercise_session.text, SeedResults::all());
+            let next = next_unfinished_exercise(&id, |id| self.progress.state(id));
+            let next =
+                next.map(|next| LineSelection::On(TaskItem::Exercise(next.to_owned()).target()));
+            if let Some(session) = &mut ui.session {
+                session.task_pane.selected = next;
             }
             ui.effects.push(Effect::Progress(id));
             ui.tell(Role::Good, ui.words().text(Say::SolvedNow));
@@ -52,17 +61,17 @@ impl Exercises {
         }
     }
 
-    /// The status while a save that has passed is played on the further seeds; else none.
-    pub(crate) fn confirming(&self, ui: &UiState) -> Option<Text> {
-        let sitting = self.sitting.as_ref().filter(|_| !self.is_done())?;
-        let Standing::Judged(attempt) = &sitting.standing else { return None };
-        if !attempt.verdict.passed() || !attempt.wants_seeds() || sitting.seeds.is_done() {
+    /// The status text while a passing solution is rerun with additional seeds.
+    pub(crate) fn seed_check_status(&self, ui: &UiState) -> Option<Text> {
+        let exercise_session = self.exercise_session.as_ref().filter(|_| !self.is_done())?;
+        let GradingStatus::Judged(attempt) = &exercise_session.status else { return None };
+        if !attempt.verdict.passed() || !attempt.wants_seeds() || exercise_session.seeds.is_done() {
             return None;
         }
         let args = [
             ("held", attempt.verdict.lines.len().to_string()),
-            ("played", sitting.seeds.played.to_string()),
-            ("all", Seeds::all().to_string()),
+            ("played", exercise_session.seeds.played.to_string()),
+            ("all", SeedResults::all().to_string()),
         ];
         let text = Say::Confirming.fill(ui.look.lang, &args);
         Some(Text::state(Role::Starting, text, ui.look.ascii))

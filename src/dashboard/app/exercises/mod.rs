@@ -13,40 +13,40 @@ use crate::dashboard::screen_model::Focus;
 use crate::texts::dashboard::kubectl::Kubectl;
 
 use super::Effect;
-use super::build_screen::Cache;
+use super::build_screen::PageCache;
 use super::selection::Pane;
 use super::ui_state::UiState;
-use open_exercise::Sitting;
+use open_exercise::ExerciseSession;
 
-pub use open_exercise::News;
+pub use open_exercise::GradingUpdate;
 
 #[derive(Debug)]
 pub(super) struct Exercises {
     progress: LearnerProgress,
-    /// The exercise that is open; its runs stand on the stage.
-    sitting: Option<Box<Sitting>>,
+    /// The open exercise. Its runs are in `session`.
+    exercise_session: Option<Box<ExerciseSession>>,
 }
 
 impl Exercises {
     pub(super) fn new(progress: LearnerProgress) -> Exercises {
-        Exercises { progress, sitting: None }
+        Exercises { progress, exercise_session: None }
     }
 
     pub(super) fn is_open(&self) -> bool {
-        self.sitting.is_some()
+        self.exercise_session.is_some()
     }
 
     pub(super) fn close_exercise(&mut self) {
-        self.sitting = None;
+        self.exercise_session = None;
     }
 
     /// The selection in the task while no run is open.
     pub(super) fn task_pane(&self) -> Option<&Pane> {
-        self.sitting.as_ref().map(|sitting| &sitting.pane)
+        self.exercise_session.as_ref().map(|session| &session.pane)
     }
 
     pub(super) fn task_pane_mut(&mut self) -> Option<&mut Pane> {
-        self.sitting.as_mut().map(|sitting| &mut sitting.pane)
+        self.exercise_session.as_mut().map(|session| &mut session.pane)
     }
 
     /// Records an exercise as skipped, unless it is solved.
@@ -66,10 +66,9 @@ impl Exercises {
         }
     }
 
-    /// The keys go to the task of an exercise.
-    pub(super) fn is_in_task(&self, ui: &UiState) -> bool {
-        let focus = ui.stage.as_ref().map(|stage| stage.focus);
-        self.sitting.is_some() && focus.is_none_or(|focus| focus == Focus::Task)
+    pub(super) fn is_task_focused(&self, ui: &UiState) -> bool {
+        let focus = ui.session.as_ref().map(|session| session.focus);
+        self.exercise_session.is_some() && focus.is_none_or(|focus| focus == Focus::Task)
     }
 
     pub(super) fn progress(&self) -> &LearnerProgress {
@@ -78,16 +77,16 @@ impl Exercises {
 
     /// Whether the exercise was solved.
     fn is_done(&self) -> bool {
-        let id = self.sitting.as_ref().map(|sitting| sitting.exercise.id.as_str());
+        let id = self.exercise_session.as_ref().map(|session| session.exercise.id.as_str());
         id.is_some_and(|id| self.progress.state(id) == ExerciseState::Done)
     }
 
     pub(super) fn open_exercise(&self) -> Option<&str> {
-        self.sitting.as_ref().map(|sitting| sitting.exercise.id.as_str())
+        self.exercise_session.as_ref().map(|session| session.exercise.id.as_str())
     }
 
-    pub(super) fn take_progress(&mut self, ui: &mut UiState, other: &LearnerProgress) {
+    pub(super) fn merge_progress(&mut self, ui: &mut UiState, other: &LearnerProgress) {
         self.progress.merge(other);
-        ui.cache = Cache::default();
+        ui.cache = PageCache::default();
     }
 }

@@ -1,4 +1,4 @@
-//! An open incident: one running cluster, the prompt's own words, and the journal of its writes.
+//! An open incident: its running cluster, the prompt's built-in commands, and the journal of writes.
 //!
 //! Invariant: the verdict comes from the journal alone, and only API requests reach the journal.
 
@@ -7,11 +7,11 @@ use std::sync::Arc;
 use crate::course::grading_texts::GradingMessage;
 use crate::course::{Submission, incident_journal};
 use crate::dashboard::app::Effect;
-use crate::dashboard::app::kubectl_prompt::Prompt;
-use crate::dashboard::app::open_scenario_state::{Opened, Stage};
+use crate::dashboard::app::kubectl_prompt::KubectlPrompt;
+use crate::dashboard::app::open_scenario_state::{LoadedScenario, OpenScenario};
 use crate::dashboard::app::ui_state::UiState;
 use crate::dashboard::default_key_bindings::Command;
-use crate::dashboard::exercise_panel::Standing;
+use crate::dashboard::exercise_panel::GradingStatus;
 use crate::dashboard::page_model::{Role, Text};
 use crate::dashboard::picture::Headline;
 use crate::dashboard::screen_model::Focus;
@@ -21,17 +21,16 @@ use crate::texts::{Key as _, fold};
 
 use super::Exercises;
 
-/// The hint with which the views open; they tell causes.
-const VIEWS_OPEN_AT: u64 = 3;
-/// How far the run reaches at first; it is extended when it gets there.
-const HORIZON: Span = Span::mins(30);
+/// The views reveal the cause, so they stay locked until this hint level.
+const UNLOCK_VIEWS_HINT_LEVEL: u64 = 3;
+/// The run is extended when it reaches this length.
+const INITIAL_RUN_LENGTH: Span = Span::mins(30);
 /// The clock stops this long after the last command, since every verdict replays all of the time.
-const IDLE_MAX: Span = Span::mins(2);
-/// The longest `sleep`.
-const SLEEP_MAX: Span = Span::mins(10);
+const IDLE_TIMEOUT: Span = Span::mins(2);
+const MAX_SLEEP: Span = Span::mins(10);
 
-/// Commands that change the run by other means than kubectl, or leave it for another.
-const NOT_KUBECTL: [Command; 6] = [
+/// Commands that modify the run without kubectl or switch to another run.
+const FORBIDDEN_COMMANDS: [Command; 6] = [
     Command::Menu,
     Command::Fork,
     Command::Branches,
@@ -39,8 +38,8 @@ const NOT_KUBECTL: [Command; 6] = [
     Command::Save,
     Command::Compare,
 ];
-/// Commands that show the run, besides the keys of the views.
-const REVEALING: [Command; 12] = [
+/// Commands that reveal the run, in addition to the view keys.
+const REVEALING_COMMANDS: [Command; 12] = [
     Command::Layer,
     Command::LastView,
     Command::List,
@@ -55,14 +54,14 @@ const REVEALING: [Command; 12] = [
     Command::Out,
 ];
 
-/// The journal, as far as the running cluster has been written into it.
+/// The writes to the running cluster recorded so far.
 #[derive(Debug, Default)]
-pub(super) struct Journal {
+pub(super) struct IncidentJournal {
     text: String,
     clock: SimTime,
-    /// How many of the timeline's actions are in it.
+    /// The number of timeline actions already recorded.
     recorded: usize,
-    /// The last command line, until one of its writes is recorded, and when it was typed.
+    /// The last command line. Cleared when one of its writes is recorded.
     command: String,
     typed_at: SimTime,
     /// The text that is being checked.
@@ -71,21 +70,26 @@ pub(super) struct Journal {
 
 impl Exercises {
     pub(super) fn is_in_incident(&self) -> bool {
-        self.sitting.as_ref().is_some_and(|sitting| sitting.exercise.incident.is_some())
+        self.exercise_session.as_ref().is_some_and(|session| session.exercise.incident.is_some())
     }
 
-    /// Whether nothing but kubectl may show the cluster.
-    pub(crate) fn is_sealed(&self) -> bool {
-        let record =
-            self.sitting.as_ref().and_then(|it| self.progress.exercises.get(&it.exercise.id));
-        self.is_in_incident() && !self.is_done() && record.is_none_or(|it| it.hint < VIEWS_OPEN_AT)
+    /// Whether kubectl is the only way to inspect the cluster.
+    pub(crate) fn are_views_locked(&self) -> bool {
+        let record = self
+            .exercise_session
+            .as_ref()
+            .and_then(|session| self.progress.exercises.get(&session.exercise.id));
+        self.is_in_incident()
+            && !self.is_done()
+            && record.is_none_or(|record| record.hint < UNLOCK_VIEWS_HINT_LEVEL)
     }
 
-    /// The headline while the learner has a cause to find: in an incident, or before a first attempt.
-    pub(crate) fn unsought_cause(&self, ui: &UiState) -> Option<Headline> {
-        let (sitting, stage) = (self.sitting.as_ref()?, ui.stage.as_ref()?);
-        let is_untried = sitting.is_untried && stage.focus == Focus::Task && !self.is_in_incident();
-        let key = if self.is_sealed() {
+    /// The headline while the learner must find the cause: in an incident, or before the first attempt.
+    pub(crate) fn hidden_cause_headline(&self, ui: &UiState) -> Option<Headline> {
+        let (exercise_session, session) = (self.exercise_session.as_ref()?, ui.session.as_ref()?);
+        let is_untried =
+            exercise_session.is_untried && session.focus == Focus::Task && !self.is_in_incident();
+        let key = if self.are_views_locked() {
             Incidents::Headline
         } else {
             is_untried.then_some(Incidents::Untried)?
@@ -93,51 +97,69 @@ impl Exercises {
         Some(Headline { says: key.text(ui.look.lang).to_owned(), ..Headline::default() })
     }
 
-    /// Refuses a command that an incident does not allow, and says why.
-    pub(crate) fn refuses_in_incident(&self, ui: &mut UiState, command: Command) -> bool {
-        let reveals = matches!(command, Command::View(_)) || REVEALING.contains(&command);
-        let key = if self.is_in_incident() && NOT_KUBECTL.contains(&command) {
+    /// Shows a notice and returns true if the incident does not allow `command`.
+    pub(crate) fn reject_if_forbidden_in_incident(
+        &self,
+        ui: &mut UiState,
+        command: Command,
+    ) -> bool {
+        let reveals = matches!(command, Command::View(_)) || REVEALING_COMMANDS.contains(&command);
+        let key = if self.is_in_incident() && FORBIDDEN_COMMANDS.contains(&command) {
             Incidents::OnlyKubectl
-        } else if self.is_sealed() && reveals && ui.stage.is_some() {
+        } else if self.are_views_locked() && reveals && ui.session.is_some() {
             Incidents::Sealed
         } else {
             return false;
         };
-        ui.tell(Role::Unknown, key.fill(ui.look.lang, &[("rung", VIEWS_OPEN_AT.to_string())]));
+        ui.tell(
+            Role::Unknown,
+            key.fill(ui.look.lang, &[("rung", UNLOCK_VIEWS_HINT_LEVEL.to_string())]),
+        );
         true
     }
 
-    /// Shows the verdict on a journal. The cluster runs on, unless the journal is another than its own.
-    pub(super) fn show_incident(&mut self, ui: &mut UiState, kubectl: &mut Prompt, is_asked: bool) {
-        let Some(sitting) = &mut self.sitting else { return };
-        let Standing::Judged(attempt) = &sitting.standing else { return };
-        let Submission::Scenario(both) = &attempt.work else { return };
-        let (verdict, journal) = (attempt.verdict.clone(), &mut sitting.journal);
-        let is_own = journal.checked.take().is_some_and(|it| it == sitting.text)
-            || journal.text == sitting.text;
-        if ui.stage.is_none() || !is_own {
-            let clock = both.0.until;
-            let mut plan = incident_journal::live_plan(&both.0, clock + HORIZON);
-            plan.title.clone_from(&sitting.exercise.title);
-            *journal = Journal {
-                text: sitting.text.clone(),
+    /// Shows the verdict for a journal. The cluster is rebuilt only if the journal differs from the one it
+    /// recorded.
+    pub(super) fn show_incident(
+        &mut self,
+        ui: &mut UiState,
+        kubectl: &mut KubectlPrompt,
+        is_requested: bool,
+    ) {
+        let Some(exercise_session) = &mut self.exercise_session else { return };
+        let GradingStatus::Judged(attempt) = &exercise_session.status else { return };
+        let Submission::Scenario(plans) = &attempt.work else { return };
+        let (verdict, journal) = (attempt.verdict.clone(), &mut exercise_session.journal);
+        let is_current = journal.checked.take().is_some_and(|text| text == exercise_session.text)
+            || journal.text == exercise_session.text;
+        if ui.session.is_none() || !is_current {
+            let clock = plans.0.until;
+            let mut plan = incident_journal::live_plan(&plans.0, clock + INITIAL_RUN_LENGTH);
+            plan.title.clone_from(&exercise_session.exercise.title);
+            *journal = IncidentJournal {
+                text: exercise_session.text.clone(),
                 clock,
                 typed_at: clock,
-                ..Journal::default()
+                ..IncidentJournal::default()
             };
-            let (name, lesson) =
-                (sitting.exercise.desk_file(), Some(sitting.exercise.chapter.clone()));
-            // The judge has built this very cluster: it is not refused here.
-            let Ok(mut stage) =
-                Stage::new(Opened { name, text: None, plan: Arc::new(plan), lesson })
-            else {
+            let (name, lesson) = (
+                exercise_session.exercise.desk_file(),
+                Some(exercise_session.exercise.chapter.clone()),
+            );
+            // Cannot fail: the grader has already built this cluster.
+            let Ok(mut session) = OpenScenario::new(LoadedScenario {
+                name,
+                text: None,
+                plan: Arc::new(plan),
+                lesson,
+            }) else {
                 return;
             };
-            stage.branches.iter_mut().for_each(|branch| branch.given = None);
-            stage.timeline_mut().seek(clock);
-            stage.focus = Focus::Task;
-            ui.stage = Some(Box::new(stage));
-            ui.opened += 1;
+            session.branches.iter_mut().for_each(|branch| branch.origin = None);
+            session.timeline_mut().seek(clock);
+            session.focus = Focus::Task;
+            ui.session = Some(Box::new(session));
+            ui.open_count += 1;
             kubectl.reset();
             kubectl.open_kubectl(ui, self.prompt_greeting());
             self.print_task(ui, kubectl);
@@ -146,38 +168,41 @@ impl Exercises {
         if verdict.passed() {
             kubectl.close();
             ui.set_playing(false);
-        } else if is_asked {
+        } else if is_requested {
             for line in &verdict.lines {
                 let role = if line.held { Role::Good } else { Role::Bad };
-                let seen = if line.held || line.seen.is_empty() {
+                let detail = if line.held || line.seen.is_empty() {
                     String::new()
                 } else {
                     format!(" ({})", line.seen)
                 };
-                let text = Text::state(role, format!("{}{seen}", line.demand), ui.look.ascii);
-                kubectl.remark(role, &text.letters());
+                let text = Text::state(role, format!("{}{detail}", line.demand), ui.look.ascii);
+                kubectl.print_course_text(role, &text.letters());
             }
-            verdict.note.iter().for_each(|(_, note)| kubectl.remark(Role::Warning, note));
+            verdict
+                .note
+                .iter()
+                .for_each(|(_, note)| kubectl.print_course_text(Role::Warning, note));
         }
-        if let (Some(stage), Some(sitting)) = (&mut ui.stage, &self.sitting) {
-            stage.task_pane = sitting.pane.clone();
+        if let (Some(session), Some(exercise_session)) = (&mut ui.session, &self.exercise_session) {
+            session.task_pane = exercise_session.pane.clone();
         }
     }
 
     /// Prints the task at the prompt, which covers the panel on a small screen.
-    pub(super) fn print_task(&self, ui: &UiState, kubectl: &mut Prompt) {
-        let Some(sitting) = &self.sitting else { return };
-        let text = sitting.exercise.text().trim_start_matches("# ").replace('`', "");
+    pub(super) fn print_task(&self, ui: &UiState, kubectl: &mut KubectlPrompt) {
+        let Some(exercise_session) = &self.exercise_session else { return };
+        let text = exercise_session.exercise.text().trim_start_matches("# ").replace('`', "");
         let (title, task) = text.split_once('\n').unwrap_or_default();
         kubectl.print_section(title, task);
-        kubectl.note(Role::Faint, Incidents::AtPrompt.text(ui.look.lang));
+        kubectl.print(Role::Faint, Incidents::AtPrompt.text(ui.look.lang));
     }
 
-    /// Carries out a word of the prompt that is not kubectl's; false for a line that is.
-    pub(crate) fn incident_line(
+    /// Runs `check`, `hint`, `task` or `sleep`. Returns false for a kubectl command.
+    pub(crate) fn run_incident_builtin(
         &mut self,
         ui: &mut UiState,
-        kubectl: &mut Prompt,
+        kubectl: &mut KubectlPrompt,
         line: &str,
     ) -> bool {
         if !self.is_in_incident() {
@@ -188,86 +213,100 @@ impl Exercises {
         let word = fold(word);
         if !["check", "denetle", "hint", "ipucu", "task", "gorev", "sleep"].contains(&word.as_str())
         {
-            self.sitting.iter_mut().for_each(|it| it.journal.command = format!("kubectl {line}"));
+            self.exercise_session
+                .iter_mut()
+                .for_each(|session| session.journal.command = format!("kubectl {line}"));
             return false;
         }
         kubectl.echo(line);
-        match (word.as_str(), incident_journal::parse_sleep_duration(rest), &mut ui.stage) {
+        match (word.as_str(), incident_journal::parse_sleep_duration(rest), &mut ui.session) {
             ("check" | "denetle", ..) => {
-                kubectl.note(Role::Faint, Incidents::Checking.text(lang));
+                kubectl.print(Role::Faint, Incidents::Checking.text(lang));
                 self.record_incident(ui, true);
             }
-            ("hint" | "ipucu", ..) => self.next_hint(ui),
-            ("sleep", Some(span), Some(stage)) => {
-                let at = (stage.now() + span.min(SLEEP_MAX)).min(stage.timeline().end());
-                stage.timeline_mut().seek(at);
+            ("hint" | "ipucu", ..) => self.show_next_hint(ui),
+            ("sleep", Some(span), Some(session)) => {
+                let at = (session.now() + span.min(MAX_SLEEP)).min(session.timeline().end());
+                session.timeline_mut().seek(at);
                 self.resume_incident(ui);
                 self.record_incident(ui, false);
             }
             ("sleep", ..) => {
-                kubectl.remark(Role::Warning, GradingMessage::InvalidDuration.text(lang))
+                kubectl.print_course_text(Role::Warning, GradingMessage::InvalidDuration.text(lang))
             }
             _ => self.print_task(ui, kubectl),
         }
         true
     }
 
-    /// Lets the clock run from the present.
+    /// Resumes the clock from the latest recorded time.
     fn resume_incident(&mut self, ui: &mut UiState) {
-        self.leave_the_past(ui);
-        if let (Some(stage), Some(sitting)) = (&ui.stage, &mut self.sitting) {
-            sitting.journal.typed_at = stage.now();
+        self.seek_to_journal_end(ui);
+        if let (Some(session), Some(exercise_session)) = (&ui.session, &mut self.exercise_session) {
+            exercise_session.journal.typed_at = session.now();
         }
         ui.set_speed(1);
         ui.set_playing(true);
     }
 
-    /// Nothing may be written before what the journal holds.
-    pub(crate) fn leave_the_past(&self, ui: &mut UiState) {
-        let (Some(stage), Some(sitting)) = (&mut ui.stage, &self.sitting) else { return };
-        if sitting.exercise.incident.is_some() && stage.now() < sitting.journal.clock {
-            stage.stop();
-            stage.timeline_mut().seek(sitting.journal.clock);
+    /// A new write must not precede the writes already in the journal.
+    pub(crate) fn seek_to_journal_end(&self, ui: &mut UiState) {
+        let (Some(session), Some(exercise_session)) = (&mut ui.session, &self.exercise_session)
+        else {
+            return;
+        };
+        if exercise_session.exercise.incident.is_some()
+            && session.now() < exercise_session.journal.clock
+        {
+            session.stop();
+            session.timeline_mut().seek(exercise_session.journal.clock);
         }
     }
 
-    /// After a key, a tick or a request: records new writes, and looks after the clock.
-    pub(crate) fn tend_incident(&mut self, ui: &mut UiState, kubectl: &Prompt) {
-        let (is_sealed, is_used) = (self.is_sealed(), ui.is_served() || kubectl.is_waiting());
-        let (Some(stage), Some(sitting)) = (&mut ui.stage, &mut self.sitting) else { return };
-        if sitting.exercise.incident.is_none() {
+    /// Records new writes and pauses an idle clock. Called after each key press, tick and request.
+    pub(crate) fn update_incident(&mut self, ui: &mut UiState, kubectl: &KubectlPrompt) {
+        let (are_views_locked, is_used) =
+            (self.are_views_locked(), ui.is_served() || kubectl.is_waiting());
+        let (Some(session), Some(exercise_session)) = (&mut ui.session, &mut self.exercise_session)
+        else {
+            return;
+        };
+        if exercise_session.exercise.incident.is_none() {
             return;
         }
-        // As a served run, it is not played ahead and gets a later end when it needs one.
-        (stage.is_served, stage.saved) = (true, true);
-        stage.extend("");
-        if is_sealed {
-            stage.focus = Focus::Task;
+        // Like a served run, an incident is not simulated ahead and is extended on demand.
+        (session.is_served, session.saved) = (true, true);
+        session.extend("");
+        if are_views_locked {
+            session.focus = Focus::Task;
         }
-        let journal = &mut sitting.journal;
-        if is_used || stage.playing && stage.now() > journal.typed_at + IDLE_MAX {
-            journal.typed_at = stage.now();
-            stage.playing &= is_used;
+        let journal = &mut exercise_session.journal;
+        if is_used || session.playing && session.now() > journal.typed_at + IDLE_TIMEOUT {
+            journal.typed_at = session.now();
+            session.playing &= is_used;
         }
-        if stage.timeline().actions().len() > journal.recorded {
+        if session.timeline().actions().len() > journal.recorded {
             self.record_incident(ui, false);
         }
     }
 
-    /// Has the host write the journal up to now, and judge it if `is_checked`.
+    /// Asks the host to write the journal, and to grade it if `is_checked`.
     fn record_incident(&mut self, ui: &mut UiState, is_checked: bool) {
-        let (Some(stage), Some(sitting)) = (&ui.stage, &mut self.sitting) else { return };
-        let (journal, actions) = (&mut sitting.journal, stage.timeline().actions());
+        let (Some(session), Some(exercise_session)) = (&ui.session, &mut self.exercise_session)
+        else {
+            return;
+        };
+        let (journal, actions) = (&mut exercise_session.journal, session.timeline().actions());
         let (command, new) =
             (std::mem::take(&mut journal.command), actions.iter().skip(journal.recorded));
         journal.text = incident_journal::append_requests(
             &journal.text,
             &command,
             new,
-            (journal.clock, stage.now()),
+            (journal.clock, session.now()),
         );
-        (journal.clock, journal.recorded) = (journal.clock.max(stage.now()), actions.len());
-        let (file, text) = (sitting.exercise.desk_file(), journal.text.clone());
+        (journal.clock, journal.recorded) = (journal.clock.max(session.now()), actions.len());
+        let (file, text) = (exercise_session.exercise.desk_file(), journal.text.clone());
         if is_checked {
             journal.checked = Some(text.clone());
         }

@@ -1,11 +1,11 @@
 //! The key bar of an exercise's task panel.
 
-use crate::dashboard::app::kubectl_prompt::Prompt;
+use crate::dashboard::app::kubectl_prompt::KubectlPrompt;
 use crate::dashboard::app::ui_state::UiState;
 use crate::dashboard::cells::paging;
 use crate::dashboard::default_key_bindings::Command;
-use crate::dashboard::key_press::Press;
-use crate::dashboard::screen_model::Hint;
+use crate::dashboard::key_press::KeyPress;
+use crate::dashboard::screen_model::KeyHint;
 use crate::texts::dashboard::command_labels;
 use crate::texts::dashboard::general::Say;
 use crate::texts::{Key as _, Pair};
@@ -13,15 +13,14 @@ use crate::texts::{Key as _, Pair};
 use super::Exercises;
 
 impl Exercises {
-    /// The keys of the task panel.
-    pub(crate) fn task_bar(
+    pub(crate) fn task_key_hints(
         &self,
         ui: &UiState,
-        key_hint: impl Fn(Command, Option<Pair>) -> Option<Hint>,
-    ) -> Vec<Hint> {
-        let mut own = Vec::new();
-        // Enter always answers; what is solved is followed by the next exercise.
-        let enter = match (self.is_solved(), self.has_answers()) {
+        key_hint: impl Fn(Command, Option<Pair>) -> Option<KeyHint>,
+    ) -> Vec<KeyHint> {
+        let mut entries = Vec::new();
+        // Enter answers the exercise, or opens the next one once it is solved.
+        let enter = match (self.is_solved(), self.has_questions()) {
             (true, _) => command_labels::NEXT_BAR,
             (false, true) => command_labels::ANSWER_BAR,
             (false, false) if self.is_in_incident() => {
@@ -29,53 +28,55 @@ impl Exercises {
             }
             (false, false) => command_labels::EDIT_BAR,
         };
-        // Enter waits while the further seeds are played.
-        let key = if self.confirming(ui).is_some() { Command::Edit } else { Command::In };
-        own.extend([(key, Some(enter)), (Command::Hint, None)]);
-        // Only keys that lead somewhere here.
-        if ui.stage.is_some() && !self.is_sealed() {
-            if !self.has_answers() && !self.is_in_incident() {
-                own.push((Command::Kubectl, None));
+        // Enter is disabled while the additional seeds run.
+        let key = if self.seed_check_status(ui).is_some() { Command::Edit } else { Command::In };
+        entries.extend([(key, Some(enter)), (Command::Hint, None)]);
+        // List only the keys that currently have an effect.
+        if ui.session.is_some() && !self.are_views_locked() {
+            if !self.has_questions() && !self.is_in_incident() {
+                entries.push((Command::Kubectl, None));
             }
-            own.push((Command::Panel, None));
-            own.push((
+            entries.push((Command::Panel, None));
+            entries.push((
                 Command::Goto,
-                self.means_a_moment(ui).then_some(command_labels::VIOLATION_BAR),
+                self.selected_check_has_time(ui).then_some(command_labels::VIOLATION_BAR),
             ));
-            own.push((Command::Play, None));
-            if !self.has_answers() && self.has_failed(ui) {
-                own.push((Command::Why, None));
+            entries.push((Command::Play, None));
+            if !self.has_questions() && self.selected_check_failed(ui) {
+                entries.push((Command::Why, None));
             }
-            if self.may_pass_elsewhere(ui) {
-                own.push((Command::Compare, None));
+            if self.may_pass_on_other_seed(ui) {
+                entries.push((Command::Compare, None));
             }
         }
-        if self.has_answers() {
-            own.push((Command::Edit, Some(command_labels::EDIT_BAR)));
+        if self.has_questions() {
+            entries.push((Command::Edit, Some(command_labels::EDIT_BAR)));
         }
-        own.push((Command::Exercises, None));
+        entries.push((Command::Exercises, None));
         if self.is_done() {
-            own.push((Command::Solution, Some(command_labels::SOLUTION_BAR)));
+            entries.push((Command::Solution, Some(command_labels::SOLUTION_BAR)));
         }
         let rest = [Command::Again, Command::Palette, Command::Quit];
-        own.extend(rest.map(|command| {
+        entries.extend(rest.map(|command| {
             (command, (command == Command::Again).then_some(command_labels::AGAIN_BAR))
         }));
-        let all = own.into_iter().filter_map(|(command, word)| key_hint(command, word));
-        let mut all: Vec<Hint> = all.collect();
+        let hints = entries.into_iter().filter_map(|(command, label)| key_hint(command, label));
+        let mut hints: Vec<KeyHint> = hints.collect();
         if paging::overflows(&self.task_page(ui), ui.look.size) {
-            all.insert(all.len().min(1), ui.fixed("↑↓", Say::BarRead));
+            hints.insert(hints.len().min(1), ui.fixed_hint("↑↓", Say::BarRead));
         }
-        all
+        hints
     }
 
-    /// Whether the open exercise is solved, and nothing else waits for Enter.
-    pub(crate) fn leads_on_from_exercise(&self, ui: &UiState, kubectl: &Prompt) -> bool {
+    /// Whether the open exercise is solved and no overlay or prompt would consume Enter.
+    pub(crate) fn can_advance_from_exercise(&self, ui: &UiState, kubectl: &KubectlPrompt) -> bool {
         let is_typing = kubectl.is_in_kubectl(ui) && !kubectl.line().is_empty();
         self.is_solved() && ui.overlay.is_none() && !is_typing
     }
 
-    pub(crate) fn leaves_task(&self, ui: &UiState, press: Press) -> bool {
-        self.is_in_task(ui) && !ui.is_playing() && ui.keys.command_of(press) == Some(Command::Out)
+    pub(crate) fn is_leave_task_key(&self, ui: &UiState, press: KeyPress) -> bool {
+        self.is_task_focused(ui)
+            && !ui.is_playing()
+            && ui.keys.command_of(press) == Some(Command::Out)
     }
 }

@@ -1,9 +1,8 @@
 //! An input line with a cursor and a history.
 
-use crate::dashboard::key_press::{Key, Press};
+use crate::dashboard::key_press::{Key, KeyPress};
 
-/// How many lines the history keeps.
-const HISTORY_MAX: usize = 500;
+const MAX_HISTORY_LINES: usize = 500;
 
 #[derive(Debug, Default)]
 pub(super) struct LineEditor {
@@ -28,26 +27,26 @@ impl LineEditor {
         std::mem::take(&mut self.before) + &std::mem::take(&mut self.after)
     }
 
-    pub(super) fn remember(&mut self, line: &str) {
+    pub(super) fn add_to_history(&mut self, line: &str) {
         if self.history.last().is_none_or(|last| last != line) {
             self.history.push(line.to_owned());
         }
-        if self.history.len() > HISTORY_MAX {
+        if self.history.len() > MAX_HISTORY_LINES {
             self.history.remove(0);
         }
     }
 
-    /// Edits as readline does.
-    pub(super) fn press(&mut self, press: Press) {
+    /// Handles readline-style editing keys.
+    pub(super) fn handle_key(&mut self, press: KeyPress) {
         match (press.key, press.ctrl) {
-            (Key::Letter(letter), false) => self.before.push(letter),
+            (Key::Letter(ch), false) => self.before.push(ch),
             (Key::Backspace, _) | (Key::Letter('h'), true) => {
                 self.before.pop();
             }
             (Key::Delete, _) => self.after = self.after.chars().skip(1).collect(),
             (Key::Left, _) => {
-                if let Some(letter) = self.before.pop() {
-                    self.after.insert(0, letter);
+                if let Some(ch) = self.before.pop() {
+                    self.after.insert(0, ch);
                 }
             }
             (Key::Right, _) if !self.after.is_empty() => self.before.push(self.after.remove(0)),
@@ -69,30 +68,30 @@ impl LineEditor {
     }
 
     fn recall_older(&mut self) {
-        let here = self.recalled.as_ref().map_or(self.history.len(), |(place, _)| *place);
-        let Some(place) = here.checked_sub(1) else { return };
+        let current = self.recalled.as_ref().map_or(self.history.len(), |(index, _)| *index);
+        let Some(index) = current.checked_sub(1) else { return };
         let recalled = self.recalled.take();
         let typed = self.take();
-        self.recall(place, recalled.map_or(typed, |(_, draft)| draft));
+        self.recall(index, recalled.map_or(typed, |(_, draft)| draft));
     }
 
     fn recall_newer(&mut self) {
-        if let Some((place, draft)) = self.recalled.take() {
-            self.recall(place + 1, draft);
+        if let Some((index, draft)) = self.recalled.take() {
+            self.recall(index + 1, draft);
         }
     }
 
-    /// Beyond the newest entry lies the draft.
-    fn recall(&mut self, place: usize, draft: String) {
+    /// An index past the newest entry restores the draft.
+    fn recall(&mut self, index: usize, draft: String) {
         self.after.clear();
-        (self.before, self.recalled) = match self.history.get(place) {
-            Some(line) => (line.clone(), Some((place, draft))),
+        (self.before, self.recalled) = match self.history.get(index) {
+            Some(line) => (line.clone(), Some((index, draft))),
             None => (draft, None),
         };
     }
 }
 
-/// A text up to and including its last whitespace.
+/// Returns `text` up to and including its last whitespace.
 pub(super) fn before_last_word(text: &str) -> &str {
-    text.trim_end_matches(|letter: char| !letter.is_whitespace())
+    text.trim_end_matches(|ch: char| !ch.is_whitespace())
 }

@@ -1,4 +1,4 @@
-//! The output of the kubectl prompt: bounded, printable, and wrapped as a terminal wraps it.
+//! The kubectl prompt's bounded output buffer, which keeps printable text and wraps it like a terminal.
 
 use std::collections::VecDeque;
 
@@ -7,96 +7,101 @@ use unicode_width::UnicodeWidthChar as _;
 use crate::dashboard::page_model::{Role, Text};
 use crate::texts::escaping::printable;
 
-/// How many lines are kept.
-const LINES_MAX: usize = 10_000;
-/// A longer line is continued as another one, so that wrapping one stays cheap.
-const LINE_BYTES: usize = 16 * 1024;
+const MAX_LINES: usize = 10_000;
+/// Longer lines are split to keep wrapping cheap.
+const MAX_LINE_BYTES: usize = 16 * 1024;
 const TAB_STOP: usize = 8;
 
 #[derive(Debug, Default)]
 pub(super) struct Scrollback {
     lines: VecDeque<(Role, String)>,
-    /// The last line has had no line feed yet.
+    /// Whether the last line has no trailing newline yet.
     is_unfinished: bool,
     /// How many lines belong to the latest command.
     latest: usize,
-    /// How many rows lie below the window.
-    below: usize,
-    /// The columns of the last window.
+    /// The number of rows below the visible area.
+    rows_below: usize,
+    /// The width at the last render.
     columns: usize,
 }
 
 impl Scrollback {
-    /// Shows the end again, where the output of the next command begins.
+    /// Marks the start of a command's output and scrolls to the bottom.
     pub(super) fn begin_command(&mut self) {
-        (self.latest, self.below) = (0, 0);
+        (self.latest, self.rows_below) = (0, 0);
     }
 
-    /// Adds a line of the dashboard's own.
-    pub(super) fn note(&mut self, role: Role, text: &str) {
+    /// Prints a dashboard message on a separate line.
+    pub(super) fn print_line(&mut self, role: Role, text: &str) {
         self.is_unfinished = false;
         self.write(role, text);
         self.is_unfinished = false;
     }
 
-    /// Adds a part of a command's output.
+    /// Appends a chunk of command output.
     pub(super) fn write(&mut self, role: Role, text: &str) {
-        for letter in printable(text).chars() {
-            let goes_on = |(last, line): &(Role, String)| *last == role && line.len() < LINE_BYTES;
-            if !self.is_unfinished || !self.lines.back().is_some_and(goes_on) {
+        for ch in printable(text).chars() {
+            let can_append =
+                |(last, line): &(Role, String)| *last == role && line.len() < MAX_LINE_BYTES;
+            if !self.is_unfinished || !self.lines.back().is_some_and(can_append) {
                 self.lines.push_back((role, String::new()));
                 self.latest += 1;
-                if self.lines.len() > LINES_MAX {
+                if self.lines.len() > MAX_LINES {
                     self.lines.pop_front();
                 }
             }
-            self.is_unfinished = letter != '\n';
+            self.is_unfinished = ch != '\n';
             let Some((_, line)) = self.lines.back_mut() else { continue };
-            match letter {
-                // A window that was scrolled back stays where it is.
-                '\n' if self.below > 0 => self.below += wrapped(line, self.columns).len(),
+            match ch {
+                // Keep the scroll position if the user has scrolled back.
+                '\n' if self.rows_below > 0 => {
+                    self.rows_below += wrap_line(line, self.columns).len()
+                }
                 '\n' => {}
                 '\t' => line.push_str(&" ".repeat(TAB_STOP - line.chars().count() % TAB_STOP)),
-                _ => line.push(letter),
+                _ => line.push(ch),
             }
         }
     }
 
-    /// Scrolls toward older output by so many rows; toward newer output if negative.
+    /// Positive `rows` scroll toward older output, negative toward newer.
     pub(super) fn scroll(&mut self, rows: isize) {
-        self.below = self.below.saturating_add_signed(rows);
+        self.rows_below = self.rows_below.saturating_add_signed(rows);
     }
 
-    pub(super) fn below(&self) -> usize {
-        self.below
+    pub(super) fn rows_below(&self) -> usize {
+        self.rows_below
     }
 
-    /// The visible rows, from the top.
-    pub(super) fn window(&mut self, columns: usize, height: usize) -> Vec<Text> {
+    pub(super) fn visible_rows(&mut self, columns: usize, height: usize) -> Vec<Text> {
         self.columns = columns;
         let rows = self.lines.iter().rev().flat_map(|(role, line)| {
-            wrapped(line, columns).into_iter().rev().map(move |row| (*role, row))
+            wrap_line(line, columns).into_iter().rev().map(move |row| (*role, row))
         });
-        let rows: Vec<(Role, &str)> = rows.take(self.below.saturating_add(height)).collect();
-        self.below = rows.len().saturating_sub(height);
-        rows.into_iter().skip(self.below).rev().map(|(role, row)| Text::new(role, row)).collect()
+        let rows: Vec<(Role, &str)> = rows.take(self.rows_below.saturating_add(height)).collect();
+        self.rows_below = rows.len().saturating_sub(height);
+        rows.into_iter()
+            .skip(self.rows_below)
+            .rev()
+            .map(|(role, row)| Text::new(role, row))
+            .collect()
     }
 
     /// The latest command and its output.
-    pub(super) fn latest(&self) -> Vec<String> {
+    pub(super) fn latest_command_lines(&self) -> Vec<String> {
         let older = self.lines.len().saturating_sub(self.latest);
         self.lines.iter().skip(older).map(|(_, line)| line.clone()).collect()
     }
 }
 
-/// The rows of a line; at least one.
-fn wrapped(line: &str, columns: usize) -> Vec<&str> {
+/// Always returns at least one row.
+fn wrap_line(line: &str, columns: usize) -> Vec<&str> {
     let (mut rows, mut start, mut used) = (Vec::new(), 0, 0);
-    for (place, letter) in line.char_indices() {
-        let width = letter.width().unwrap_or(0);
+    for (offset, ch) in line.char_indices() {
+        let width = ch.width().unwrap_or(0);
         if used + width > columns && used > 0 {
-            rows.push(&line[start..place]);
-            (start, used) = (place, 0);
+            rows.push(&line[start..offset]);
+            (start, used) = (offset, 0);
         }
         used += width;
     }
@@ -108,28 +113,28 @@ fn wrapped(line: &str, columns: usize) -> Vec<&str> {
 mod tests {
     use super::*;
 
-    fn window(output: &mut Scrollback) -> Vec<String> {
-        output.window(4, 2).iter().map(Text::letters).collect()
+    fn visible_rows(output: &mut Scrollback) -> Vec<String> {
+        output.visible_rows(4, 2).iter().map(Text::letters).collect()
     }
 
     #[test]
-    fn a_scrolled_window_stays_while_output_arrives() {
+    fn scroll_position_is_kept_while_output_arrives() {
         let mut output = Scrollback::default();
         output.write(Role::Plain, "a\nbbb");
         output.write(Role::Plain, "bc\n");
-        assert_eq!(window(&mut output), ["bbbb", "c"]);
+        assert_eq!(visible_rows(&mut output), ["bbbb", "c"]);
         output.scroll(100);
-        assert_eq!(window(&mut output), ["a", "bbbb"]);
+        assert_eq!(visible_rows(&mut output), ["a", "bbbb"]);
         output.write(Role::Plain, "ddddd\n");
-        assert_eq!(window(&mut output), ["a", "bbbb"]);
+        assert_eq!(visible_rows(&mut output), ["a", "bbbb"]);
         output.scroll(-100);
-        assert_eq!(window(&mut output), ["dddd", "d"]);
+        assert_eq!(visible_rows(&mut output), ["dddd", "d"]);
     }
 
     #[test]
-    fn the_oldest_lines_go_when_there_are_too_many() {
+    fn oldest_lines_are_dropped_at_the_limit() {
         let mut output = Scrollback::default();
-        output.write(Role::Plain, &format!("old\n{}", "new\n".repeat(LINES_MAX)));
-        assert_eq!(output.latest(), vec!["new"; LINES_MAX]);
+        output.write(Role::Plain, &format!("old\n{}", "new\n".repeat(MAX_LINES)));
+        assert_eq!(output.latest_command_lines(), vec!["new"; MAX_LINES]);
     }
 }

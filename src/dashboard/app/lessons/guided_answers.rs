@@ -1,4 +1,4 @@
-//! Takes the learner's choices on the guided path: predictions, quiz answers and exercises.
+//! Handles the learner's input on the guided path: predictions, quiz answers and exercises.
 
 use std::sync::Arc;
 
@@ -8,109 +8,110 @@ use crate::course::lesson_progress::AnswerOutcome;
 use crate::course::lesson_steps::LessonStep;
 use crate::course::quiz::{Quiz, QuizKind};
 use crate::dashboard::app::exercises::Exercises;
-use crate::dashboard::app::prompt_actions::Doing;
-use crate::dashboard::app::prompt_overlay::{Ask, Item};
+use crate::dashboard::app::prompt_actions::MenuAction;
+use crate::dashboard::app::prompt_overlay::{MenuItem, PromptKind};
 use crate::dashboard::app::ui_state::UiState;
 use crate::dashboard::default_key_bindings::Command;
-use crate::dashboard::key_press::{Key, Press};
+use crate::dashboard::key_press::{Key, KeyPress};
 use crate::dashboard::page_model::Text;
 use crate::texts::Key as _;
 use crate::texts::dashboard::guided_path::Path;
 
 use super::{KeyOutcome, LessonContext, Lessons};
 
-/// No answer of a quiz is longer.
-const TYPED_MAX: usize = 60;
+const MAX_ANSWER_CHARS: usize = 60;
 
-/// What the learner has entered in the current step.
+/// The learner's input in the current step.
 #[derive(Clone, Debug, Default)]
-pub(super) struct Form {
-    /// The option that the learner stands on; none is preselected where one is right.
+pub(super) struct AnswerForm {
+    /// The highlighted option. Nothing is preselected if the step has a correct answer.
     pub(super) cursor: Option<usize>,
     /// The marked options, in the order of marking.
     pub(super) marked: Vec<usize>,
     pub(super) typed: String,
-    /// Enter was pressed without an answer, so the next one passes.
+    /// Enter was pressed without an answer, so pressing it again skips the question.
     pub(super) is_warned: bool,
-    /// The answer to a question, once it is given; empty if it was passed.
-    pub(super) given: Option<String>,
-    /// The learner has done more in the open exercise than to press Enter.
+    /// The submitted answer. Empty if the question was skipped.
+    pub(super) submitted: Option<String>,
+    /// Whether the learner has pressed a key other than Enter in the open exercise.
     pub(super) is_working: bool,
-    /// The attempts at the exercise when it was opened.
+    /// The attempt count when the exercise was opened.
     pub(super) attempts: u64,
 }
 
 /// How a step is answered.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Input {
-    One,
-    Several,
+pub(super) enum AnswerInput {
+    SingleChoice,
+    MultipleChoice,
     Order,
     Number,
     Word,
 }
 
-impl Input {
-    pub(super) fn of(question: &Quiz) -> Input {
+impl AnswerInput {
+    pub(super) fn for_question(question: &Quiz) -> AnswerInput {
         match &question.kind {
-            QuizKind::Choice(it) if it.options.iter().filter(|one| one.right).count() > 1 => {
-                Input::Several
+            QuizKind::Choice(choice)
+                if choice.options.iter().filter(|option| option.right).count() > 1 =>
+            {
+                AnswerInput::MultipleChoice
             }
-            QuizKind::Choice(_) => Input::One,
-            QuizKind::Order(_) => Input::Order,
-            QuizKind::Number(_) => Input::Number,
-            QuizKind::Short(_) => Input::Word,
+            QuizKind::Choice(_) => AnswerInput::SingleChoice,
+            QuizKind::Order(_) => AnswerInput::Order,
+            QuizKind::Number(_) => AnswerInput::Number,
+            QuizKind::Short(_) => AnswerInput::Word,
         }
     }
 
-    pub(super) fn is_typed(self) -> bool {
-        matches!(self, Input::Number | Input::Word)
+    pub(super) fn is_text_input(self) -> bool {
+        matches!(self, AnswerInput::Number | AnswerInput::Word)
     }
 }
 
-impl Form {
-    /// The answer as `prova quiz` reads it; none while it is not whole.
-    pub(super) fn answer(&self, input: Input, options: usize) -> Option<String> {
-        let numbers = |all: &[usize]| {
-            all.iter().map(|place| (place + 1).to_string()).collect::<Vec<_>>().join(",")
+impl AnswerForm {
+    /// Returns the answer in the format of `prova quiz`, or `None` if it is incomplete.
+    pub(super) fn answer(&self, input: AnswerInput, options: usize) -> Option<String> {
+        let numbers = |indices: &[usize]| {
+            indices.iter().map(|index| (index + 1).to_string()).collect::<Vec<_>>().join(",")
         };
         let answer = match input {
-            Input::One => numbers(self.cursor.as_slice()),
-            Input::Order if self.marked.len() < options => String::new(),
-            Input::Several | Input::Order => numbers(&self.marked),
-            Input::Number | Input::Word => self.typed.trim().to_owned(),
+            AnswerInput::SingleChoice => numbers(self.cursor.as_slice()),
+            AnswerInput::Order if self.marked.len() < options => String::new(),
+            AnswerInput::MultipleChoice | AnswerInput::Order => numbers(&self.marked),
+            AnswerInput::Number | AnswerInput::Word => self.typed.trim().to_owned(),
         };
         (!answer.is_empty()).then_some(answer)
     }
 
-    /// False if the key is not the form's.
-    fn press(
+    /// Returns false if the key was not handled.
+    fn handle_key(
         &mut self,
-        press: Press,
+        press: KeyPress,
         command: Option<Command>,
-        (input, count): (Input, usize),
+        (input, count): (AnswerInput, usize),
     ) -> bool {
-        let is_numeric = |letter: &char| letter.is_ascii_digit() || ",.-".contains(*letter);
-        let letter = press.typed().filter(|letter| input == Input::Word || is_numeric(letter));
-        let digit = press.typed().and_then(|letter| letter.to_digit(10));
+        let is_numeric = |ch: &char| ch.is_ascii_digit() || ",.-".contains(*ch);
+        let ch = press.typed().filter(|ch| input == AnswerInput::Word || is_numeric(ch));
+        let digit = press.typed().and_then(|ch| ch.to_digit(10));
         let digit = digit.and_then(|digit| usize::try_from(digit).ok()?.checked_sub(1));
         let last = count.saturating_sub(1);
         if press.key == Key::Backspace {
             return self.typed.pop().is_some() || self.marked.pop().is_some();
-        } else if input.is_typed() {
-            let Some(letter) = letter else { return false };
-            self.typed.extend((self.typed.chars().count() < TYPED_MAX).then_some(letter));
-        } else if let Some(place) = digit {
-            if place < count {
-                self.cursor = Some(place);
-                self.mark(input);
+        } else if input.is_text_input() {
+            let Some(ch) = ch else { return false };
+            self.typed.extend((self.typed.chars().count() < MAX_ANSWER_CHARS).then_some(ch));
+        } else if let Some(index) = digit {
+            if index < count {
+                self.cursor = Some(index);
+                self.toggle_mark(input);
             }
         } else if press.typed() == Some(' ') {
-            self.mark(input);
+            self.toggle_mark(input);
         } else if command == Some(Command::Down) {
-            self.cursor = Some(self.cursor.map_or(0, |place| (place + 1).min(last)));
+            self.cursor = Some(self.cursor.map_or(0, |index| (index + 1).min(last)));
         } else if command == Some(Command::Up) {
-            self.cursor = Some(self.cursor.map_or(last, |place| place.saturating_sub(1)));
+            self.cursor = Some(self.cursor.map_or(last, |index| index.saturating_sub(1)));
         } else {
             return false;
         }
@@ -118,29 +119,35 @@ impl Form {
         true
     }
 
-    fn mark(&mut self, input: Input) {
-        let Some(place) = self.cursor.filter(|_| input != Input::One) else { return };
-        if self.marked.contains(&place) {
-            self.marked.retain(|marked| *marked != place);
+    fn toggle_mark(&mut self, input: AnswerInput) {
+        let Some(index) = self.cursor.filter(|_| input != AnswerInput::SingleChoice) else {
+            return;
+        };
+        if self.marked.contains(&index) {
+            self.marked.retain(|marked| *marked != index);
         } else {
-            self.marked.push(place);
+            self.marked.push(index);
         }
     }
 }
 
 impl Lessons {
-    /// How the current step is answered, and its number of options; none if it asks nothing.
-    pub(super) fn input(&self, ui: &UiState, exercises: &Exercises) -> Option<(Input, usize)> {
+    /// Returns the input type and option count, or `None` if the step needs no answer.
+    pub(super) fn current_answer_input(
+        &self,
+        ui: &UiState,
+        exercises: &Exercises,
+    ) -> Option<(AnswerInput, usize)> {
         let guide = self.guide.as_ref().filter(|_| !exercises.is_open())?;
         match guide.current() {
-            LessonStep::Predict(asked) if !asked.options.is_empty() => {
-                Some((Input::One, asked.options.len()))
+            LessonStep::Predict(prediction) if !prediction.options.is_empty() => {
+                Some((AnswerInput::SingleChoice, prediction.options.len()))
             }
             LessonStep::Exercise(id) => {
-                Some((Input::One, self.exercise_options(ui, exercises, id).len()))
+                Some((AnswerInput::SingleChoice, self.exercise_options(ui, exercises, id).len()))
             }
-            LessonStep::Question(question) if guide.form.given.is_none() => {
-                Some((Input::of(question), question.options().len()))
+            LessonStep::Question(question) if guide.form.submitted.is_none() => {
+                Some((AnswerInput::for_question(question), question.options().len()))
             }
             LessonStep::Read(_)
             | LessonStep::Predict(_)
@@ -151,20 +158,26 @@ impl Lessons {
         }
     }
 
-    /// A key in a step that asks something; false if it is no part of an answer.
-    pub(super) fn press_in_form(
+    /// Returns false if the key was not handled.
+    pub(super) fn handle_form_key(
         &mut self,
         ui: &UiState,
         exercises: &Exercises,
-        press: Press,
+        press: KeyPress,
     ) -> bool {
-        let (input, command) = (self.input(ui, exercises), ui.keys.command_of(press));
+        let (input, command) =
+            (self.current_answer_input(ui, exercises), ui.keys.command_of(press));
         let form = self.guide.as_mut().map(|guide| &mut guide.form);
-        form.zip(input).is_some_and(|(form, input)| form.press(press, command, input))
+        form.zip(input).is_some_and(|(form, input)| form.handle_key(press, command, input))
     }
 
-    /// Enter in such a step. Passing takes two, so that a hasty one gives no answer away.
-    pub(super) fn submit(&mut self, cx: &mut LessonContext<'_>, (input, count): (Input, usize)) {
+    /// Submits the answer. Skipping takes two presses of Enter, so that an accidental one does not reveal the
+    /// solution.
+    pub(super) fn submit(
+        &mut self,
+        cx: &mut LessonContext<'_>,
+        (input, count): (AnswerInput, usize),
+    ) {
         let Some(guide) = &mut self.guide else { return };
         let (lesson, form) = (Arc::clone(&guide.lesson), &mut guide.form);
         let (answer, cursor) = (form.answer(input, count), form.cursor);
@@ -178,7 +191,7 @@ impl Lessons {
                 if let Some(answer) = &answer {
                     record.answered(&question.id, AnswerOutcome::of(question.accepts(answer)));
                 }
-                (form.given, guide.page) = (Some(answer.unwrap_or_default()), 0);
+                (form.submitted, guide.page) = (Some(answer.unwrap_or_default()), 0);
             }
             Some(LessonStep::Exercise(id)) => {
                 match self.exercise_options(cx.ui, cx.exercises, id).get(cursor.unwrap_or(0)) {
@@ -188,15 +201,15 @@ impl Lessons {
                 }
             }
             step => {
-                if let (Some(LessonStep::Predict(asked)), Some(guess)) = (step, cursor) {
-                    record.guesses.insert(asked.name.clone(), guess);
+                if let (Some(LessonStep::Predict(prediction)), Some(guess)) = (step, cursor) {
+                    record.guesses.insert(prediction.name.clone(), guess);
                 }
                 self.next_step(cx);
             }
         }
     }
 
-    /// What can be done with an exercise, the likeliest first.
+    /// The actions available for an exercise, most likely first.
     pub(super) fn exercise_options(
         &self,
         ui: &UiState,
@@ -204,9 +217,9 @@ impl Lessons {
         id: &str,
     ) -> Vec<Path> {
         let exercise = localized_exercise(id, ui.look.lang).and_then(|loaded| loaded.value);
-        let has_trouble = self.guide.as_ref().is_some_and(|guide| guide.trouble.is_some());
-        let opens = !has_trouble && exercise.is_some_and(|exercise| exercise.program.is_none());
-        match (opens, exercises.progress().state(id)) {
+        let has_error = self.guide.as_ref().is_some_and(|guide| guide.error.is_some());
+        let can_open = !has_error && exercise.is_some_and(|exercise| exercise.program.is_none());
+        match (can_open, exercises.progress().state(id)) {
             (false, _) => vec![Path::GoOn],
             (true, ExerciseState::Done) => vec![Path::GoOn, Path::Begin],
             (true, ExerciseState::New | ExerciseState::Tried | ExerciseState::Skipped) => {
@@ -216,37 +229,39 @@ impl Lessons {
     }
 
     fn begin_exercise(&mut self, cx: &mut LessonContext<'_>, id: &str) {
-        let trouble = cx.exercises.sit(cx.ui, cx.kubectl, id).err();
+        let error = cx.exercises.sit(cx.ui, cx.kubectl, id).err();
         if let Some(guide) = &mut self.guide {
             let attempts =
                 cx.exercises.progress().exercises.get(id).map_or(0, |record| record.attempts);
-            guide.form = Form { cursor: Some(0), attempts, ..Form::default() };
-            guide.trouble = trouble;
+            guide.form = AnswerForm { cursor: Some(0), attempts, ..AnswerForm::default() };
+            guide.error = error;
         }
     }
 
-    /// Whether the learner has pressed nothing but Enter in the open exercise, and achieved nothing.
+    /// Whether the learner has only pressed Enter in the open exercise and made no attempt.
     pub(super) fn is_stuck(&self, ui: &UiState, exercises: &Exercises) -> bool {
-        let is_asked = ui.overlay.as_ref().is_none_or(|it| matches!(it.ask, Ask::Answer(_)));
+        let accepts_enter =
+            ui.overlay.as_ref().is_none_or(|overlay| matches!(overlay.kind, PromptKind::Answer(_)));
         let id = exercises.open_exercise();
         let record = id.and_then(|id| exercises.progress().exercises.get(id));
-        // A save in the editor is work, though the dashboard saw no key.
+        // Saving in the editor counts as activity, although the dashboard receives no key press.
         let attempts = record.map_or(0, |record| record.attempts);
-        let is_idle = |form: &Form| form.is_warned && !form.is_working && form.attempts == attempts;
-        is_asked
-            && exercises.confirming(ui).is_none()
+        let is_idle =
+            |form: &AnswerForm| form.is_warned && !form.is_working && form.attempts == attempts;
+        accepts_enter
+            && exercises.seed_check_status(ui).is_none()
             && self.guide.as_ref().is_some_and(|guide| is_idle(&guide.form))
     }
 
     /// A key in an open exercise; ignored if it is the exercise's own.
-    pub(super) fn press_in_exercise(
+    pub(super) fn handle_exercise_key(
         &mut self,
         cx: &mut LessonContext<'_>,
-        press: Press,
+        press: KeyPress,
     ) -> KeyOutcome {
-        let is_free = cx.ui.overlay.is_none() && !cx.kubectl.is_in_kubectl(cx.ui);
-        let (leads_on, is_stuck) = (
-            cx.exercises.leads_on_from_exercise(cx.ui, cx.kubectl),
+        let has_focus = cx.ui.overlay.is_none() && !cx.kubectl.is_in_kubectl(cx.ui);
+        let (can_advance, is_stuck) = (
+            cx.exercises.can_advance_from_exercise(cx.ui, cx.kubectl),
             self.is_stuck(cx.ui, cx.exercises),
         );
         let Some(form) = self.guide.as_mut().map(|guide| &mut guide.form) else {
@@ -254,13 +269,14 @@ impl Lessons {
         };
         form.is_warned = true;
         form.is_working |= press.key != Key::Enter || is_stuck;
-        if press.key == Key::Enter && leads_on {
+        if press.key == Key::Enter && can_advance {
             self.next_step(cx);
         } else if press.key == Key::Enter && is_stuck {
             offer_to_skip(cx.ui);
-        } else if is_free && (press.key == Key::Backspace || cx.exercises.leaves_task(cx.ui, press))
+        } else if has_focus
+            && (press.key == Key::Backspace || cx.exercises.is_leave_task_key(cx.ui, press))
         {
-            self.go_back(cx);
+            self.previous_page(cx);
         } else {
             return KeyOutcome::Ignored;
         }
@@ -269,17 +285,18 @@ impl Lessons {
 
     /// Whether the current step is answered by typing.
     pub(crate) fn expects_text(&self, ui: &UiState, exercises: &Exercises) -> bool {
-        self.input(ui, exercises).is_some_and(|(input, _)| input.is_typed())
+        self.current_answer_input(ui, exercises).is_some_and(|(input, _)| input.is_text_input())
     }
 }
 
-/// Enter alone must lead on from an exercise too.
+/// Lets a learner who only presses Enter get past an exercise.
 fn offer_to_skip(ui: &mut UiState) {
     let lang = ui.look.lang;
-    let item = |say: Path, doing| Item::new(Text::plain(say.text(lang)), Text::default(), doing);
+    let item =
+        |label: Path, action| MenuItem::new(Text::plain(label.text(lang)), Text::default(), action);
     let items = vec![
-        item(Path::Later, Doing::Command(Command::Skip)),
-        item(Path::KeepWorking, Doing::Nothing),
+        item(Path::Later, MenuAction::Command(Command::Skip)),
+        item(Path::KeepWorking, MenuAction::Cancel),
     ];
-    ui.ask_titled(Ask::Menu, Path::Stuck.text(lang), None, items);
+    ui.open_prompt_with_title(PromptKind::Menu, Path::Stuck.text(lang), None, items);
 }

@@ -1,25 +1,25 @@
-//! The keys of the guided path, and its key bar.
+//! Key handling and the key bar of the guided path.
 
 use crate::course::lesson_steps::LessonStep;
 use crate::dashboard::app::exercises::Exercises;
-use crate::dashboard::app::kubectl_prompt::Prompt;
-use crate::dashboard::app::open_scenario_state::Stage;
-use crate::dashboard::app::prompt_overlay::Ask;
+use crate::dashboard::app::kubectl_prompt::KubectlPrompt;
+use crate::dashboard::app::open_scenario_state::OpenScenario;
+use crate::dashboard::app::prompt_overlay::PromptKind;
 use crate::dashboard::app::ui_state::UiState;
 use crate::dashboard::default_key_bindings::Command;
-use crate::dashboard::key_press::{Key, Press};
+use crate::dashboard::key_press::{Key, KeyPress};
 use crate::dashboard::page_model::Role;
-use crate::dashboard::screen_model::{Focus, Hint};
+use crate::dashboard::screen_model::{Focus, KeyHint};
 use crate::texts::Key as _;
 use crate::texts::dashboard::general::Say;
 use crate::texts::dashboard::guided_path::Path;
 use crate::texts::dashboard::kubectl::Kubectl;
 
-use super::guided_answers::Input;
+use super::guided_answers::AnswerInput;
 use super::{KeyOutcome, LessonContext, Lessons};
 
-/// The commands that need no run.
-const ON_A_PAGE: [Command; 10] = [
+/// The commands that work without a run.
+const PAGE_COMMANDS: [Command; 10] = [
     Command::Quit,
     Command::Help,
     Command::Palette,
@@ -34,37 +34,46 @@ const ON_A_PAGE: [Command; 10] = [
 
 impl Lessons {
     /// A key on the guided path; ignored if it does what it does anywhere else.
-    pub(crate) fn press_on_path(&mut self, cx: &mut LessonContext<'_>, press: Press) -> KeyOutcome {
+    pub(crate) fn handle_guided_key(
+        &mut self,
+        cx: &mut LessonContext<'_>,
+        press: KeyPress,
+    ) -> KeyOutcome {
         let Some(guide) = &self.guide else { return KeyOutcome::Ignored };
         let (command, is_watching) = (cx.ui.keys.command_of(press), guide.phase.is_watching());
-        let is_kubectl = matches!(guide.current(), LessonStep::Kubectl(_)) && cx.ui.stage.is_some();
+        let is_kubectl =
+            matches!(guide.current(), LessonStep::Kubectl(_)) && cx.ui.session.is_some();
         if cx.exercises.is_open() {
-            return self.press_in_exercise(cx, press);
-        } else if self.is_trying(cx.ui, cx.kubectl) {
-            return self.press_in_trying(cx, press);
+            return self.handle_exercise_key(cx, press);
+        } else if self.is_in_kubectl_step(cx.ui, cx.kubectl) {
+            return self.handle_kubectl_step_key(cx, press);
         } else if cx.ui.overlay.is_some()
             || cx.kubectl.is_in_kubectl(cx.ui)
-            || press.plain() == Press::ctrl('c')
+            || press.plain() == KeyPress::ctrl('c')
         {
             return KeyOutcome::Ignored;
         }
-        let is_inside = |stage: &Stage| stage.has_opened() || stage.focus != Focus::Main;
+        let is_inside =
+            |session: &OpenScenario| session.has_open_detail() || session.focus != Focus::Main;
         if press.key == Key::Enter {
-            match self.input(cx.ui, cx.exercises) {
+            match self.current_answer_input(cx.ui, cx.exercises) {
                 Some(input) => self.submit(cx, input),
                 None if is_kubectl => {
                     cx.kubectl.open_kubectl(cx.ui, cx.exercises.prompt_greeting())
                 }
                 None if is_watching => self.fast_forward(),
-                None => self.go_on(cx),
+                None => self.next_page(cx),
             }
-        } else if self.press_in_form(cx.ui, cx.exercises, press) {
+        } else if self.handle_form_key(cx.ui, cx.exercises, press) {
             return KeyOutcome::Handled;
         } else if press.key == Key::Backspace {
-            self.go_back(cx);
-        } else if command == Some(Command::Out) && !cx.ui.stage.as_deref().is_some_and(is_inside) {
-            self.leave_path(cx);
-        } else if cx.ui.stage.is_some() || command.is_some_and(|own| ON_A_PAGE.contains(&own)) {
+            self.previous_page(cx);
+        } else if command == Some(Command::Out) && !cx.ui.session.as_deref().is_some_and(is_inside)
+        {
+            self.leave_guided_path(cx);
+        } else if cx.ui.session.is_some()
+            || command.is_some_and(|command| PAGE_COMMANDS.contains(&command))
+        {
             return KeyOutcome::Ignored;
         } else {
             self.turn_page(cx, command);
@@ -72,51 +81,53 @@ impl Lessons {
         KeyOutcome::Handled
     }
 
-    /// On a page, the keys that move in a run turn pages.
+    /// On a text page, the playback keys turn pages.
     fn turn_page(&mut self, cx: &mut LessonContext<'_>, command: Option<Command>) {
-        let is = |all: &[Command]| command.is_some_and(|own| all.contains(&own));
-        let turns = is(&[Command::Forward, Command::Later, Command::Play, Command::Down]);
-        if turns && self.input(cx.ui, cx.exercises).is_none() {
-            self.go_on(cx);
-        } else if is(&[Command::Back, Command::Earlier])
-            || is(&[Command::Up]) && self.input(cx.ui, cx.exercises).is_none()
+        let is_any_of =
+            |commands: &[Command]| command.is_some_and(|command| commands.contains(&command));
+        let turns = is_any_of(&[Command::Forward, Command::Later, Command::Play, Command::Down]);
+        if turns && self.current_answer_input(cx.ui, cx.exercises).is_none() {
+            self.next_page(cx);
+        } else if is_any_of(&[Command::Back, Command::Earlier])
+            || is_any_of(&[Command::Up]) && self.current_answer_input(cx.ui, cx.exercises).is_none()
         {
-            self.go_back(cx);
-        } else if is(&[Command::Goto, Command::Panel]) {
-            self.ask_step(cx.ui);
-        } else if is(&[Command::Hint]) {
+            self.previous_page(cx);
+        } else if is_any_of(&[Command::Goto, Command::Panel]) {
+            self.open_step_menu(cx.ui);
+        } else if is_any_of(&[Command::Hint]) {
             let title = Say::HintTitle.text(cx.ui.look.lang);
-            cx.ui.show_text(Ask::Text, title, &cx.ui.words().text(Path::Hint));
+            cx.ui.show_text(PromptKind::Text, title, &cx.ui.words().text(Path::Hint));
         } else {
             cx.ui.tell(Role::Unknown, Path::EnterLeadsOn.text(cx.ui.look.lang));
         }
     }
 
-    /// The key bar on the guided path, with Enter first; none where the usual bar holds.
-    pub(crate) fn path_bar(
+    /// Returns the key hints with Enter first, or `None` if the default key bar applies.
+    pub(crate) fn guided_key_hints(
         &self,
         ui: &UiState,
-        kubectl: &Prompt,
+        kubectl: &KubectlPrompt,
         exercises: &Exercises,
-        default_bar: impl FnOnce() -> Vec<Hint>,
-    ) -> Option<Vec<Hint>> {
+        default_bar: impl FnOnce() -> Vec<KeyHint>,
+    ) -> Option<Vec<KeyHint>> {
         let guide = self.guide.as_ref()?;
         if exercises.is_open() {
-            return Some(self.exercise_bar(ui, kubectl, exercises, default_bar));
-        } else if self.is_trying(ui, kubectl) {
-            return Some(self.trying_bar(ui, kubectl, default_bar));
+            return Some(self.exercise_key_hints(ui, kubectl, exercises, default_bar));
+        } else if self.is_in_kubectl_step(ui, kubectl) {
+            return Some(self.kubectl_step_key_hints(ui, kubectl, default_bar));
         } else if ui.overlay.is_some() || kubectl.is_in_kubectl(ui) {
             return None;
         }
-        let (input, has_run) = (self.input(ui, exercises), ui.stage.is_some());
-        let is_answered = input.is_some_and(|(how, count)| guide.form.answer(how, count).is_some());
+        let (input, has_run) = (self.current_answer_input(ui, exercises), ui.session.is_some());
+        let is_answered =
+            input.is_some_and(|(kind, count)| guide.form.answer(kind, count).is_some());
         let enter = match guide.current() {
             _ if input.is_some() && !is_answered && guide.form.is_warned => Path::BarPass,
             LessonStep::Predict(_) => Path::BarWatch,
             LessonStep::Question(_) if input.is_some() => Path::BarAnswer,
             LessonStep::WatchStep(_) if guide.phase.is_watching() => Path::BarForward,
             LessonStep::Kubectl(_) if has_run => Path::BarPrompt,
-            LessonStep::Summary if self.neighbour(1).is_some() => Path::BarNextChapter,
+            LessonStep::Summary if self.chapter_at_offset(1).is_some() => Path::BarNextChapter,
             LessonStep::Read(_)
             | LessonStep::WatchStep(_)
             | LessonStep::Kubectl(_)
@@ -124,77 +135,85 @@ impl Lessons {
             | LessonStep::Question(_)
             | LessonStep::Summary => Path::BarOn,
         };
-        let how = input.map(|(how, _)| how);
-        let is_first = guide.step == 0 && guide.page == 0 && self.neighbour(-1).is_none();
-        let named = |command, word: Path| ui.key_hint(command, Some(word.pair()));
-        // Letters belong to an answer that is typed.
-        let letter = |hint: Option<Hint>| hint.filter(|_| how != Some(Input::Word));
-        let all = [
-            Some(ui.fixed("Enter", enter)),
-            how.filter(|how| !how.is_typed()).map(|_| ui.fixed("↑↓", Path::BarChoose)),
-            how.filter(|how| *how == Input::Several).map(|_| ui.fixed("Space", Path::BarMark)),
-            (!is_first).then(|| ui.fixed("Backspace", Path::BarBack)),
+        let kind = input.map(|(kind, _)| kind);
+        let is_first = guide.step == 0 && guide.page == 0 && self.chapter_at_offset(-1).is_none();
+        let labeled = |command, label: Path| ui.key_hint(command, Some(label.pair()));
+        // Letter shortcuts are unavailable while the learner types an answer.
+        let unless_typing =
+            |hint: Option<KeyHint>| hint.filter(|_| kind != Some(AnswerInput::Word));
+        let hints = [
+            Some(ui.fixed_hint("Enter", enter)),
+            kind.filter(|kind| !kind.is_text_input()).map(|_| ui.fixed_hint("↑↓", Path::BarChoose)),
+            kind.filter(|kind| *kind == AnswerInput::MultipleChoice)
+                .map(|_| ui.fixed_hint("Space", Path::BarMark)),
+            (!is_first).then(|| ui.fixed_hint("Backspace", Path::BarBack)),
             ui.key_hint(Command::Play, None).filter(|_| has_run && enter != Path::BarPrompt),
-            named(Command::Skip, Path::BarSkip).filter(|_| enter == Path::BarPrompt),
-            named(Command::Out, Path::BarCourse),
-            letter(named(Command::Language, Path::OtherLanguage)).filter(|_| !has_run),
-            letter(named(Command::Goto, Path::BarSteps)).filter(|_| !has_run),
+            labeled(Command::Skip, Path::BarSkip).filter(|_| enter == Path::BarPrompt),
+            labeled(Command::Out, Path::BarCourse),
+            unless_typing(labeled(Command::Language, Path::OtherLanguage)).filter(|_| !has_run),
+            unless_typing(labeled(Command::Goto, Path::BarSteps)).filter(|_| !has_run),
             ui.key_hint(Command::Why, None).filter(|_| has_run),
             ui.key_hint(Command::Kubectl, None).filter(|_| has_run),
-            letter(ui.key_hint(Command::Quit, None)),
+            unless_typing(ui.key_hint(Command::Quit, None)),
         ];
-        Some(all.into_iter().flatten().collect())
+        Some(hints.into_iter().flatten().collect())
     }
 
-    /// The exercise's own keys, behind the way on.
-    fn exercise_bar(
+    /// The key that continues the lesson, followed by the exercise's keys.
+    fn exercise_key_hints(
         &self,
         ui: &UiState,
-        kubectl: &Prompt,
+        kubectl: &KubectlPrompt,
         exercises: &Exercises,
-        default_bar: impl FnOnce() -> Vec<Hint>,
-    ) -> Vec<Hint> {
-        let mut all = default_bar();
-        let enter =
-            match (exercises.leads_on_from_exercise(ui, kubectl), self.is_stuck(ui, exercises)) {
-                (true, _) => Some(Path::BarOn),
-                (false, true) => Some(Path::BarStuck),
-                (false, false) => None,
-            };
-        if let Some(word) = enter {
-            all.retain(|hint| hint.key != "Enter");
-            all.insert(0, ui.fixed("Enter", word));
+        default_bar: impl FnOnce() -> Vec<KeyHint>,
+    ) -> Vec<KeyHint> {
+        let mut hints = default_bar();
+        let enter = match (
+            exercises.can_advance_from_exercise(ui, kubectl),
+            self.is_stuck(ui, exercises),
+        ) {
+            (true, _) => Some(Path::BarOn),
+            (false, true) => Some(Path::BarStuck),
+            (false, false) => None,
+        };
+        if let Some(label) = enter {
+            hints.retain(|hint| hint.key != "Enter");
+            hints.insert(0, ui.fixed_hint("Enter", label));
         }
         if ui.overlay.is_none() && !kubectl.is_in_kubectl(ui) && enter != Some(Path::BarOn) {
             let skip = ui.key_hint(Command::Skip, Some(Path::BarSkip.pair()));
-            let place = all.len().min(1);
-            all.splice(place..place, skip);
+            let index = hints.len().min(1);
+            hints.splice(index..index, skip);
         }
-        all
+        hints
     }
 
-    fn trying_bar(
+    fn kubectl_step_key_hints(
         &self,
         ui: &UiState,
-        kubectl: &Prompt,
-        default_bar: impl FnOnce() -> Vec<Hint>,
-    ) -> Vec<Hint> {
-        let trying = self.guide.as_ref().map(|guide| guide.trying).unwrap_or_default();
-        let scroll = ui.fixed("PgUp", Kubectl::BarScroll);
+        kubectl: &KubectlPrompt,
+        default_bar: impl FnOnce() -> Vec<KeyHint>,
+    ) -> Vec<KeyHint> {
+        let state = self.guide.as_ref().map(|guide| guide.kubectl_step).unwrap_or_default();
+        let scroll = ui.fixed_hint("PgUp", Kubectl::BarScroll);
         if kubectl.is_waiting() {
-            let enter = if trying.stops { Path::BarStop } else { Path::BarForward };
-            return vec![ui.fixed("Enter", enter), ui.fixed("Esc", Kubectl::BarStop), scroll];
+            let enter = if state.enter_stops { Path::BarStop } else { Path::BarForward };
+            return vec![
+                ui.fixed_hint("Enter", enter),
+                ui.fixed_hint("Esc", Kubectl::BarStop),
+                scroll,
+            ];
         } else if !kubectl.line().is_empty() {
             return default_bar();
         }
         let suggests = self.has_suggestion();
-        let all = [
-            Some(ui.fixed("Enter", if suggests { Path::BarSuggested } else { Path::BarOn })),
-            suggests.then(|| ui.fixed("Tab", Path::BarCopy)),
-            (!trying.has_typed).then(|| ui.fixed("Backspace", Path::BarBack)),
-            Some(ui.fixed("Esc", Path::BarMap)),
-            Some(scroll).filter(|_| !suggests || trying.has_typed),
+        let hints = [
+            Some(ui.fixed_hint("Enter", if suggests { Path::BarSuggested } else { Path::BarOn })),
+            suggests.then(|| ui.fixed_hint("Tab", Path::BarCopy)),
+            (!state.has_typed).then(|| ui.fixed_hint("Backspace", Path::BarBack)),
+            Some(ui.fixed_hint("Esc", Path::BarMap)),
+            Some(scroll).filter(|_| !suggests || state.has_typed),
         ];
-        all.into_iter().flatten().collect()
+        hints.into_iter().flatten().collect()
     }
 }

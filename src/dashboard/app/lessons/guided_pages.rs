@@ -1,24 +1,24 @@
-//! What each step of the guided path shows.
+//! Builds the page content for each step of the guided path.
 
 use crate::course::chapter::ProseBlock;
 use crate::course::exercise_schema::localized_exercise;
 use crate::course::lesson_steps::{LessonStep, Prediction, WatchStep};
 use crate::course::quiz::{Quiz, QuizKind};
 use crate::dashboard::app::exercises::Exercises;
-use crate::dashboard::app::kubectl_prompt::Prompt;
+use crate::dashboard::app::kubectl_prompt::KubectlPrompt;
 use crate::dashboard::app::ui_state::UiState;
-use crate::dashboard::cells::lesson_pages::pages;
-use crate::dashboard::exercise_panel::word;
-use crate::dashboard::lesson_card::{LessonCard, Paragraph, Place, Row};
-use crate::dashboard::lesson_prose::prose;
+use crate::dashboard::cells::lesson_pages::paginate;
+use crate::dashboard::exercise_panel::state_label;
+use crate::dashboard::lesson_card::{CardPlacement, LessonCard, LessonRow, Paragraph};
+use crate::dashboard::lesson_prose::blocks_to_paragraphs;
 use crate::dashboard::page_model::{Role, Text};
 use crate::texts::Key as _;
 use crate::texts::dashboard::guided_path::Path;
 
 use super::Lessons;
-use super::guided_answers::{Form, Input};
-use super::guided_path::Guide;
-use super::home_page::{number_of, outlines};
+use super::guided_answers::{AnswerForm, AnswerInput};
+use super::guided_path::GuidedPath;
+use super::home_page::{chapter_number, chapter_outlines};
 
 /// The parts of a chapter, in the order of the step indicator.
 const PARTS: [Path; 9] = [
@@ -34,304 +34,349 @@ const PARTS: [Path; 9] = [
 ];
 
 impl Lessons {
-    /// The pages of the current step.
     pub(super) fn step_pages(
         &self,
         ui: &UiState,
-        kubectl: &Prompt,
+        kubectl: &KubectlPrompt,
         exercises: &Exercises,
-    ) -> Vec<Vec<Row>> {
-        let (Some(guide), place) = (&self.guide, card_place(ui, kubectl, exercises)) else {
+    ) -> Vec<Vec<LessonRow>> {
+        let (Some(guide), placement) = (&self.guide, card_placement(ui, kubectl, exercises)) else {
             return Vec::new();
         };
-        let all = if place == Place::Nowhere {
+        let paragraphs = if placement == CardPlacement::Nowhere {
             Vec::new()
         } else {
-            self.step_text(ui, exercises, guide, place)
+            self.step_text(ui, exercises, guide, placement)
         };
-        pages(&all, place, ui.look.size)
+        paginate(&paragraphs, placement, ui.look.size)
     }
 
-    /// The guided path's part of the screen.
+    /// Builds the lesson card for the current step.
     pub(crate) fn lesson_card(
         &self,
         ui: &UiState,
-        kubectl: &Prompt,
+        kubectl: &KubectlPrompt,
         exercises: &Exercises,
     ) -> Option<LessonCard> {
         let (guide, lang) = (self.guide.as_ref()?, ui.look.lang);
-        let (steps, mut all) = (&guide.lesson.steps, self.step_pages(ui, kubectl, exercises));
-        let count = all.len();
-        let chosen = all.iter().position(|rows| rows.iter().any(|row| row.is_chosen));
-        let page = chosen.unwrap_or(guide.page).min(count.saturating_sub(1));
-        let here = if guide.phase.is_watching() { Path::PartWatch } else { guide.part(guide.step) };
-        let mut own: Vec<Path> = (0..steps.len()).map(|place| guide.part(place)).collect();
-        own.extend(
+        let (steps, mut step_pages) =
+            (&guide.lesson.steps, self.step_pages(ui, kubectl, exercises));
+        let count = step_pages.len();
+        let selected_page = step_pages.iter().position(|rows| rows.iter().any(|row| row.is_chosen));
+        let page = selected_page.unwrap_or(guide.page).min(count.saturating_sub(1));
+        let current =
+            if guide.phase.is_watching() { Path::PartWatch } else { guide.step_label(guide.step) };
+        let mut step_parts: Vec<Path> =
+            (0..steps.len()).map(|index| guide.step_label(index)).collect();
+        step_parts.extend(
             steps
                 .iter()
-                .any(|it| matches!(it, LessonStep::WatchStep(_)))
+                .any(|step| matches!(step, LessonStep::WatchStep(_)))
                 .then_some(Path::PartWatch),
         );
-        let parts = PARTS.iter().filter(|part| own.contains(part));
+        let parts = PARTS.iter().filter(|part| step_parts.contains(part));
         let numbers = [("page", (page + 1).to_string()), ("pages", count.to_string())];
         Some(LessonCard {
             chapter: Path::Chapter
-                .fill(lang, &[("number", number_of(&guide.lesson.front_matter.id))]),
+                .fill(lang, &[("number", chapter_number(&guide.lesson.front_matter.id))]),
             title: guide.lesson.front_matter.name(lang).to_owned(),
-            parts: parts.map(|part| (part.text(lang).to_owned(), *part == here)).collect(),
+            parts: parts.map(|part| (part.text(lang).to_owned(), *part == current)).collect(),
             count: format!("{}/{}", guide.step + 1, steps.len()),
-            place: card_place(ui, kubectl, exercises),
+            place: card_placement(ui, kubectl, exercises),
             heading: self.card_heading(ui, guide),
             page: if count > 1 { Path::PageOf.fill(lang, &numbers) } else { String::new() },
-            rows: all.get_mut(page).map(std::mem::take).unwrap_or_default(),
+            rows: step_pages.get_mut(page).map(std::mem::take).unwrap_or_default(),
         })
     }
 
-    fn guess(&self, guide: &Guide, asked: &Prediction) -> Option<usize> {
-        self.lessons.chapters.get(&guide.lesson.front_matter.id)?.guesses.get(&asked.name).copied()
+    fn saved_prediction(&self, guide: &GuidedPath, prediction: &Prediction) -> Option<usize> {
+        self.lessons
+            .chapters
+            .get(&guide.lesson.front_matter.id)?
+            .guesses
+            .get(&prediction.name)
+            .copied()
     }
 
-    fn card_heading(&self, ui: &UiState, guide: &Guide) -> Text {
+    fn card_heading(&self, ui: &UiState, guide: &GuidedPath) -> Text {
         let (lang, LessonStep::WatchStep(watch)) = (ui.look.lang, guide.current()) else {
             return Text::default();
         };
         if guide.phase.is_watching() {
             return Text::new(Role::Title, Path::Watching.text(lang));
         }
-        let Some(asked) = &watch.answers else {
-            let (word, stage) = (watch.to.as_deref().unwrap_or_default(), ui.stage.as_ref());
-            let mut all = stage.iter().flat_map(|stage| &stage.timeline().run().plan().bookmarks);
-            let name = all.find(|bookmark| bookmark.is_called(word));
+        let Some(prediction) = &watch.answers else {
+            let (word, session) = (watch.to.as_deref().unwrap_or_default(), ui.session.as_ref());
+            let mut bookmarks =
+                session.iter().flat_map(|session| &session.timeline().run().plan().bookmarks);
+            let name = bookmarks.find(|bookmark| bookmark.is_called(word));
             let state = |name: &str| Text::state(Role::Mark, name, ui.look.ascii);
             return name.map(|bookmark| state(&bookmark.name.value)).unwrap_or_default();
         };
-        let (role, say) = match self.guess(guide, asked).zip(asked.correct) {
-            Some((guess, right)) if guess == right => (Role::Good, Path::GuessedRight),
+        let (role, message) = match self.saved_prediction(guide, prediction).zip(prediction.correct)
+        {
+            Some((guess, correct)) if guess == correct => (Role::Good, Path::GuessedRight),
             Some(_) => (Role::Warning, Path::GuessedWrong),
             None => return Text::new(Role::Title, Path::ResultTitle.text(lang)),
         };
-        Text::state(role, say.text(lang), ui.look.ascii)
+        Text::state(role, message.text(lang), ui.look.ascii)
     }
 
     fn step_text(
         &self,
         ui: &UiState,
         exercises: &Exercises,
-        guide: &Guide,
-        place: Place,
+        guide: &GuidedPath,
+        place: CardPlacement,
     ) -> Vec<Paragraph> {
-        let trouble = guide.trouble.as_ref().and_then(|why| why.lines().next());
-        let mut all: Vec<Paragraph> =
-            trouble.map(|why| Paragraph::of(Text::new(Role::Bad, why))).into_iter().collect();
+        let error = guide.error.as_ref().and_then(|error| error.lines().next());
+        let mut paragraphs: Vec<Paragraph> =
+            error.map(|error| Paragraph::new(Text::new(Role::Bad, error))).into_iter().collect();
         let is_read = matches!(guide.current(), LessonStep::Read(_));
         if guide.lesson.lang != ui.look.lang && is_read {
-            all.push(say(ui, Role::Warning, Path::Untranslated));
+            paragraphs.push(message_paragraph(ui, Role::Warning, Path::Untranslated));
         }
-        all.extend(match guide.current() {
-            LessonStep::Read(blocks) => prose(blocks, ui.look.size.0),
-            LessonStep::Predict(asked) => prediction_text(ui, guide, asked),
+        paragraphs.extend(match guide.current() {
+            LessonStep::Read(blocks) => blocks_to_paragraphs(blocks, ui.look.size.0),
+            LessonStep::Predict(prediction) => prediction_text(ui, guide, prediction),
             LessonStep::WatchStep(watch) => self.watch_text(ui, guide, watch, place),
-            LessonStep::Kubectl(_) if ui.stage.is_none() => Vec::new(),
-            LessonStep::Kubectl(_) => vec![say(ui, Role::Plain, Path::PromptClosed)],
+            LessonStep::Kubectl(_) if ui.session.is_none() => Vec::new(),
+            LessonStep::Kubectl(_) => vec![message_paragraph(ui, Role::Plain, Path::PromptClosed)],
             LessonStep::Exercise(id) => self.exercise_text(ui, exercises, guide, id),
             LessonStep::Question(question) => question_text(ui, guide, question),
             LessonStep::Summary => self.summary_text(ui, exercises, guide),
         });
-        if guide.step == 0 && is_read && self.neighbour(-1).is_none() {
-            all.push(say(ui, Role::Faint, Path::Welcome));
+        if guide.step == 0 && is_read && self.chapter_at_offset(-1).is_none() {
+            paragraphs.push(message_paragraph(ui, Role::Faint, Path::Welcome));
         }
-        all
+        paragraphs
     }
 
     fn watch_text(
         &self,
         ui: &UiState,
-        guide: &Guide,
+        guide: &GuidedPath,
         watch: &WatchStep,
-        place: Place,
+        index: CardPlacement,
     ) -> Vec<Paragraph> {
         let columns = ui.look.size.0;
-        let Some(asked) = watch.answers.as_ref().filter(|_| !guide.phase.is_watching()) else {
+        let Some(prediction) = watch.answers.as_ref().filter(|_| !guide.phase.is_watching()) else {
             return match (guide.phase.is_watching(), watch.passage.is_empty()) {
                 (true, _) => Vec::new(),
-                (false, true) => vec![say(ui, Role::Faint, Path::Watched)],
-                (false, false) => prose(&watch.passage, columns),
+                (false, true) => vec![message_paragraph(ui, Role::Faint, Path::Watched)],
+                (false, false) => blocks_to_paragraphs(&watch.passage, columns),
             };
         };
-        let option = |place: Option<usize>| asked.options.get(place?).map(String::as_str);
-        let guess = option(self.guess(guide, asked));
+        let option = |index: Option<usize>| prediction.options.get(index?).map(String::as_str);
+        let guess = option(self.saved_prediction(guide, prediction));
         let guess = guess.unwrap_or(Path::NoGuess.text(ui.look.lang));
-        let mut all = vec![named(ui, Path::YourGuess, Role::Plain, guess)];
-        all.push(match option(asked.correct) {
-            Some(right) => named(ui, Path::Outcome, Role::Strong, right),
-            None => say(ui, Role::Plain, Path::CompareYourself).joined(),
+        let mut paragraphs = vec![labeled_value(ui, Path::YourGuess, Role::Plain, guess)];
+        paragraphs.push(match option(prediction.correct) {
+            Some(correct) => labeled_value(ui, Path::Outcome, Role::Strong, correct),
+            None => message_paragraph(ui, Role::Plain, Path::CompareYourself).joined(),
         });
-        let mut question = asked.question.clone();
+        let mut question = prediction.question.clone();
         if let Some(ProseBlock::Text(text)) = question.first_mut()
             && let Some(rest) = text.strip_prefix(Path::PredictLead.text(guide.lesson.lang))
         {
             *text = rest.trim_start().to_owned();
         }
-        let whole = [prose(&question, columns), all.clone()].concat();
-        if pages(&whole, place, ui.look.size).len() == 1 { whole } else { all }
+        let combined = [blocks_to_paragraphs(&question, columns), paragraphs.clone()].concat();
+        if paginate(&combined, index, ui.look.size).len() == 1 { combined } else { paragraphs }
     }
 
     fn exercise_text(
         &self,
         ui: &UiState,
         exercises: &Exercises,
-        guide: &Guide,
+        guide: &GuidedPath,
         id: &str,
     ) -> Vec<Paragraph> {
         let lang = ui.look.lang;
         let exercise = localized_exercise(id, lang).and_then(|loaded| loaded.value);
         let title = exercise.as_ref().map_or(id, |exercise| &exercise.title).to_owned();
-        let args = [&guide.among_its_kind()[..], &[("title", title)]].concat();
+        let args = [&guide.step_number_args()[..], &[("title", title)]].concat();
         let is_incident = exercise.as_ref().is_some_and(|exercise| exercise.incident.is_some());
         let heading = if is_incident { Path::IncidentOf } else { Path::ExerciseOf };
-        let mut all = vec![Paragraph::of(Text::new(Role::Title, heading.fill(lang, &args)))];
+        let mut paragraphs =
+            vec![Paragraph::new(Text::new(Role::Title, heading.fill(lang, &args)))];
         if let Some(exercise) = &exercise {
-            let (role, state) = word(exercises.progress().state(id));
+            let (role, state) = state_label(exercises.progress().state(id));
             let args = [("minutes", exercise.minutes.to_string()), ("id", id.to_owned())];
-            let about = format!(" · {}", Path::ExerciseAbout.fill(lang, &args));
+            let details = format!(" · {}", Path::ExerciseAbout.fill(lang, &args));
             let state = Text::state(role, state.text(lang), ui.look.ascii);
-            all.push(Paragraph::of(state.and(Role::Faint, about)).joined());
-            let how = match ui.is_in_browser {
+            paragraphs.push(Paragraph::new(state.and(Role::Faint, details)).joined());
+            let help = match ui.is_in_browser {
                 true => crate::texts::dashboard::exercise_panel::Task::NeedsInstalled.pair(),
                 false => Path::ExerciseInShell.pair(),
             };
-            let shell = || Paragraph::of(Text::plain(how.fill(lang, &args)));
-            all.extend(exercise.program.is_some().then(shell));
-            all.extend(is_incident.then(|| say(ui, Role::Plain, Path::IncidentAbout)));
+            let shell = || Paragraph::new(Text::plain(help.fill(lang, &args)));
+            paragraphs.extend(exercise.program.is_some().then(shell));
+            paragraphs.extend(
+                is_incident.then(|| message_paragraph(ui, Role::Plain, Path::IncidentAbout)),
+            );
         }
-        let options =
-            self.exercise_options(ui, exercises, id).into_iter().map(|it| it.text(lang).to_owned());
-        all.extend(option_paragraphs(ui, &guide.form, Input::One, &options.collect::<Vec<_>>()));
-        all
+        let options = self
+            .exercise_options(ui, exercises, id)
+            .into_iter()
+            .map(|option| option.text(lang).to_owned());
+        paragraphs.extend(option_paragraphs(
+            ui,
+            &guide.form,
+            AnswerInput::SingleChoice,
+            &options.collect::<Vec<_>>(),
+        ));
+        paragraphs
     }
 
-    fn summary_text(&self, ui: &UiState, exercises: &Exercises, guide: &Guide) -> Vec<Paragraph> {
+    fn summary_text(
+        &self,
+        ui: &UiState,
+        exercises: &Exercises,
+        guide: &GuidedPath,
+    ) -> Vec<Paragraph> {
         let (lang, id) = (ui.look.lang, &guide.lesson.front_matter.id);
-        let outline = |id: &str| outlines().iter().find(|outline| outline.head.id == id);
-        let mut all = vec![say(ui, Role::Title, Path::ChapterDone)];
+        let outline = |id: &str| chapter_outlines().iter().find(|outline| outline.head.id == id);
+        let mut paragraphs = vec![message_paragraph(ui, Role::Title, Path::ChapterDone)];
         let names =
             [Path::ColumnLesson, Path::ColumnPrediction, Path::ColumnExercises, Path::ColumnQuiz];
-        let cells =
-            outline(id).map(|outline| self.standing(ui, exercises, outline)).unwrap_or_default();
+        let cells = outline(id)
+            .map(|outline| self.progress_cells(ui, exercises, outline))
+            .unwrap_or_default();
         for (name, text) in names.into_iter().zip(cells).filter(|(_, text)| !text.0.is_empty()) {
-            let is_joined = all.len() > 1;
-            all.push(Paragraph { text, is_joined, ..named(ui, name, Role::Plain, "") });
+            let is_joined = paragraphs.len() > 1;
+            paragraphs.push(Paragraph {
+                text,
+                is_joined,
+                ..labeled_value(ui, name, Role::Plain, "")
+            });
         }
-        all.push(say(ui, Role::Faint, Path::Revisit));
-        if let Some(next) = self.neighbour(1).and_then(outline) {
+        paragraphs.push(message_paragraph(ui, Role::Faint, Path::Revisit));
+        if let Some(next) = self.chapter_at_offset(1).and_then(outline) {
             let next = Path::NextChapter.fill(lang, &[("title", next.title(lang))]);
-            all.push(Paragraph::of(Text::new(Role::Strong, next)));
+            paragraphs.push(Paragraph::new(Text::new(Role::Strong, next)));
         } else {
-            all.push(say(ui, Role::Title, Path::CourseDone));
-            all.push(Paragraph::of(Text::plain(self.course_totals(ui, exercises))));
-            all.push(say(ui, Role::Plain, Path::AfterCourse));
+            paragraphs.push(message_paragraph(ui, Role::Title, Path::CourseDone));
+            paragraphs.push(Paragraph::new(Text::plain(self.course_totals(ui, exercises))));
+            paragraphs.push(message_paragraph(ui, Role::Plain, Path::AfterCourse));
         }
-        all
+        paragraphs
     }
 }
 
-fn card_place(ui: &UiState, kubectl: &Prompt, exercises: &Exercises) -> Place {
+fn card_placement(ui: &UiState, kubectl: &KubectlPrompt, exercises: &Exercises) -> CardPlacement {
     if exercises.is_open() || kubectl.is_in_kubectl(ui) {
-        Place::Nowhere
-    } else if ui.stage.is_some() {
-        Place::Below
+        CardPlacement::Nowhere
+    } else if ui.session.is_some() {
+        CardPlacement::Below
     } else {
-        Place::Page
+        CardPlacement::Page
     }
 }
 
-fn say(ui: &UiState, role: Role, text: Path) -> Paragraph {
-    Paragraph::of(Text::new(role, ui.words().text(text)))
+fn message_paragraph(ui: &UiState, role: Role, text: Path) -> Paragraph {
+    Paragraph::new(Text::new(role, ui.words().text(text)))
 }
 
-/// Numbered options, and how they are chosen.
+/// Renders the numbered options and the instructions for choosing.
 fn option_paragraphs(
     ui: &UiState,
-    form: &Form,
-    input: Input,
+    form: &AnswerForm,
+    input: AnswerInput,
     options: &[String],
 ) -> Vec<Paragraph> {
-    let option = |(place, text): (usize, &String)| {
-        let turn = form.marked.iter().position(|marked| *marked == place);
-        let mark = match (input, turn) {
-            (Input::Several, Some(_)) => "[x] ".to_owned(),
-            (Input::Order, Some(turn)) => format!("[{}] ", turn + 1),
-            (Input::Several | Input::Order, None) => "[ ] ".to_owned(),
-            (Input::One | Input::Number | Input::Word, _) => String::new(),
+    let option = |(index, text): (usize, &String)| {
+        let position = form.marked.iter().position(|marked| *marked == index);
+        let mark = match (input, position) {
+            (AnswerInput::MultipleChoice, Some(_)) => "[x] ".to_owned(),
+            (AnswerInput::Order, Some(position)) => format!("[{}] ", position + 1),
+            (AnswerInput::MultipleChoice | AnswerInput::Order, None) => "[ ] ".to_owned(),
+            (AnswerInput::SingleChoice | AnswerInput::Number | AnswerInput::Word, _) => {
+                String::new()
+            }
         };
-        let is_chosen = form.cursor == Some(place);
+        let is_chosen = form.cursor == Some(index);
         let sign = if is_chosen { Role::Act.sign(ui.look.ascii) } else { None };
-        let lead = Text::new(Role::Key, format!("{} {}) {mark}", sign.unwrap_or(" "), place + 1));
+        let lead = Text::new(Role::Key, format!("{} {}) {mark}", sign.unwrap_or(" "), index + 1));
         let text = Text::plain(text.as_str());
-        Paragraph { lead, text, is_joined: place > 0, is_chosen, ..Paragraph::default() }
+        Paragraph { lead, text, is_joined: index > 0, is_chosen, ..Paragraph::default() }
     };
-    let how = match input {
-        Input::One => Path::ChooseOne,
-        Input::Several => Path::ChooseSeveral,
-        Input::Order => Path::ChooseOrder,
-        Input::Number => Path::TypeNumber,
-        Input::Word => Path::TypeWord,
+    let help = match input {
+        AnswerInput::SingleChoice => Path::ChooseOne,
+        AnswerInput::MultipleChoice => Path::ChooseSeveral,
+        AnswerInput::Order => Path::ChooseOrder,
+        AnswerInput::Number => Path::TypeNumber,
+        AnswerInput::Word => Path::TypeWord,
     };
-    let mut all: Vec<Paragraph> = options.iter().enumerate().map(option).collect();
-    all.push(say(ui, Role::Faint, how));
-    all.extend(form.is_warned.then(|| say(ui, Role::Warning, Path::Unanswered).joined()));
-    all
+    let mut paragraphs: Vec<Paragraph> = options.iter().enumerate().map(option).collect();
+    paragraphs.push(message_paragraph(ui, Role::Faint, help));
+    paragraphs.extend(
+        form.is_warned.then(|| message_paragraph(ui, Role::Warning, Path::Unanswered).joined()),
+    );
+    paragraphs
 }
 
-fn prediction_text(ui: &UiState, guide: &Guide, asked: &Prediction) -> Vec<Paragraph> {
+fn prediction_text(ui: &UiState, guide: &GuidedPath, prediction: &Prediction) -> Vec<Paragraph> {
     let columns = ui.look.size.0;
-    let mut all = prose(&asked.question, columns);
-    all.iter_mut().flat_map(|one| &mut one.text.0).for_each(|it| it.role = Role::Strong);
-    if !asked.options.is_empty() {
-        all.extend(option_paragraphs(ui, &guide.form, Input::One, &asked.options));
+    let mut paragraphs = blocks_to_paragraphs(&prediction.question, columns);
+    paragraphs
+        .iter_mut()
+        .flat_map(|paragraph| &mut paragraph.text.0)
+        .for_each(|span| span.role = Role::Strong);
+    if !prediction.options.is_empty() {
+        paragraphs.extend(option_paragraphs(
+            ui,
+            &guide.form,
+            AnswerInput::SingleChoice,
+            &prediction.options,
+        ));
     }
-    // The situation stays in sight, as far as there is room. One row is left for the warning.
+    // Keep as much of the preceding text as fits. One row is reserved for the warning.
     let before = guide.step.checked_sub(1).and_then(|step| guide.lesson.steps.get(step));
-    let Some(LessonStep::Read(blocks)) = before else { return all };
+    let Some(LessonStep::Read(blocks)) = before else { return paragraphs };
     let size = (columns, ui.look.size.1.saturating_sub(u16::from(!guide.form.is_warned)));
-    let with = |from: usize| [prose(&blocks[from..], columns), all.clone()].concat();
-    let mut longer = (0..blocks.len()).map(with);
-    longer.find(|text| pages(text, Place::Page, size).len() == 1).unwrap_or_else(|| all.clone())
+    let with_context =
+        |from: usize| [blocks_to_paragraphs(&blocks[from..], columns), paragraphs.clone()].concat();
+    let mut candidates = (0..blocks.len()).map(with_context);
+    candidates
+        .find(|text| paginate(text, CardPlacement::Page, size).len() == 1)
+        .unwrap_or_else(|| paragraphs.clone())
 }
 
-/// A value behind its name, in a column with others.
-fn named(ui: &UiState, name: Path, role: Role, value: &str) -> Paragraph {
+/// Renders a label and a value, aligned in columns.
+fn labeled_value(ui: &UiState, name: Path, role: Role, value: &str) -> Paragraph {
     let lead = Text::new(Role::Faint, format!("{:<13}", format!("{}:", name.text(ui.look.lang))));
-    Paragraph { lead, ..Paragraph::of(Text::new(role, value)) }.joined()
+    Paragraph { lead, ..Paragraph::new(Text::new(role, value)) }.joined()
 }
 
-fn question_text(ui: &UiState, guide: &Guide, question: &Quiz) -> Vec<Paragraph> {
-    let (lang, input, options) = (ui.look.lang, Input::of(question), question.options());
-    let number = Text::new(Role::Title, Path::QuestionOf.fill(lang, &guide.among_its_kind()));
+fn question_text(ui: &UiState, guide: &GuidedPath, question: &Quiz) -> Vec<Paragraph> {
+    let (lang, input, options) =
+        (ui.look.lang, AnswerInput::for_question(question), question.options());
+    let number = Text::new(Role::Title, Path::QuestionOf.fill(lang, &guide.step_number_args()));
     let ask = Text::new(Role::Strong, question.ask.as_str());
-    let mut all = vec![Paragraph::of(number), Paragraph::of(ask)];
-    let Some(given) = &guide.form.given else {
-        let unit = if let QuizKind::Number(it) = &question.kind { &it.unit } else { "" };
+    let mut paragraphs = vec![Paragraph::new(number), Paragraph::new(ask)];
+    let Some(answer) = &guide.form.submitted else {
+        let unit = if let QuizKind::Number(number) = &question.kind { &number.unit } else { "" };
         let line = Text::state(Role::Act, &guide.form.typed, ui.look.ascii);
         let line = line.and(Role::Key, "▏").and(Role::Faint, format!(" {unit}"));
-        all.extend(input.is_typed().then(|| Paragraph::of(line)));
-        return [all, option_paragraphs(ui, &guide.form, input, &options)].concat();
+        paragraphs.extend(input.is_text_input().then(|| Paragraph::new(line)));
+        return [paragraphs, option_paragraphs(ui, &guide.form, input, &options)].concat();
     };
-    let (role, verdict) = match (given.is_empty(), question.accepts(given)) {
+    let (role, verdict) = match (answer.is_empty(), question.accepts(answer)) {
         (true, _) => (Role::Waiting, Path::Passed),
         (false, true) => (Role::Good, Path::Right),
         (false, false) => (Role::Bad, Path::Wrong),
     };
-    all.push(Paragraph::of(Text::state(role, verdict.text(lang), ui.look.ascii)));
+    paragraphs.push(Paragraph::new(Text::state(role, verdict.text(lang), ui.look.ascii)));
     if verdict == Path::Wrong {
         let option = |number: &str| options.get(number.parse::<usize>().ok()?.checked_sub(1)?);
-        let chosen: Vec<&str> = given.split(',').filter_map(option).map(String::as_str).collect();
-        let chosen = chosen.join(if input == Input::Order { " → " } else { "; " });
-        let own = if input.is_typed() { given } else { &chosen };
-        all.push(named(ui, Path::YourAnswer, Role::Plain, own));
+        let chosen: Vec<&str> = answer.split(',').filter_map(option).map(String::as_str).collect();
+        let chosen = chosen.join(if input == AnswerInput::Order { " → " } else { "; " });
+        let answer_text = if input.is_text_input() { answer } else { &chosen };
+        paragraphs.push(labeled_value(ui, Path::YourAnswer, Role::Plain, answer_text));
     }
-    all.push(named(ui, Path::RightAnswer, Role::Strong, &question.solution(lang)));
-    let notes = question.notes(given).into_iter().map(|note| Text::new(Role::Warning, note));
-    all.extend(notes.chain([Text::plain(question.why.as_str())]).map(Paragraph::of));
-    all
+    paragraphs.push(labeled_value(ui, Path::RightAnswer, Role::Strong, &question.solution(lang)));
+    let notes = question.notes(answer).into_iter().map(|note| Text::new(Role::Warning, note));
+    paragraphs.extend(notes.chain([Text::plain(question.why.as_str())]).map(Paragraph::new));
+    paragraphs
 }

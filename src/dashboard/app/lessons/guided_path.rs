@@ -1,4 +1,4 @@
-//! The guided path through the course: its state, and the way from step to step.
+//! The state of the guided path through the course, and navigation between its steps.
 
 use std::sync::Arc;
 
@@ -6,61 +6,60 @@ use crate::course::chapter::ProseBlock;
 use crate::course::lesson_progress::LessonProgress;
 use crate::course::lesson_steps::{FILE_NAME_LEVEL, Lesson, LessonStep, WatchStep, load_lesson};
 use crate::dashboard::app::build_screen;
-use crate::dashboard::app::open_scenario_state::Stage;
-use crate::dashboard::app::prompt_actions::Doing;
-use crate::dashboard::app::prompt_overlay::{Ask, Item};
+use crate::dashboard::app::open_scenario_state::OpenScenario;
+use crate::dashboard::app::prompt_actions::MenuAction;
+use crate::dashboard::app::prompt_overlay::{MenuItem, PromptKind};
 use crate::dashboard::app::ui_state::UiState;
 use crate::dashboard::page_model::{Role, Text};
 use crate::texts::dashboard::guided_path::Path;
 use crate::texts::{Key as _, Lang};
 
-use super::guided_answers::Form;
-use super::guided_kubectl::Trying;
-use super::guided_run::Phase;
-use super::home_page::outlines;
+use super::guided_answers::AnswerForm;
+use super::guided_kubectl::KubectlStepState;
+use super::guided_run::WatchPhase;
+use super::home_page::chapter_outlines;
 use super::{LessonContext, Lessons};
 
 /// The open chapter, and the state of its current step.
 #[derive(Debug)]
-pub(super) struct Guide {
+pub(super) struct GuidedPath {
     pub(super) lesson: Arc<Lesson>,
     pub(super) step: usize,
-    /// It may lie beyond the last page, which it then means.
+    /// An index past the end means the last page.
     pub(super) page: usize,
-    pub(super) form: Form,
-    pub(super) phase: Phase,
-    pub(super) trying: Trying,
+    pub(super) form: AnswerForm,
+    pub(super) phase: WatchPhase,
+    pub(super) kubectl_step: KubectlStepState,
     /// Why the step's run or exercise cannot be opened.
-    pub(super) trouble: Option<String>,
-    /// The run that was watched last, for the next step that watches it.
-    pub(super) parked: Option<Box<Stage>>,
+    pub(super) error: Option<String>,
+    /// The most recently watched run, kept for reuse by the next step with the same scenario.
+    pub(super) cached_session: Option<Box<OpenScenario>>,
 }
 
-/// What the host has yet to store.
+/// Changes that the host still has to persist.
 #[derive(Clone, Copy, Debug, Default)]
-pub(super) struct Unsaved {
+pub(super) struct UnsavedChanges {
     pub(super) lessons: bool,
     pub(super) language: bool,
 }
 
-/// From where a step is entered.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Way {
-    /// At its beginning; a run plays.
+pub(super) enum EntryDirection {
+    /// Starts on the first page and plays the run.
     Forward,
-    /// At its end; a run stands at its moment.
+    /// Starts on the last page, with the run paused at the step's end time.
     Back,
 }
 
-impl Guide {
+impl GuidedPath {
     pub(super) fn current(&self) -> &LessonStep {
         self.lesson.steps.get(self.step).unwrap_or(&LessonStep::Summary)
     }
 
-    /// The word of the step indicator for a step.
-    pub(super) fn part(&self, place: usize) -> Path {
-        let before = self.lesson.steps.iter().take(place).rev();
-        let mut turns = before.filter_map(|step| match step {
+    /// The label of a step in the step indicator.
+    pub(super) fn step_label(&self, index: usize) -> Path {
+        let before = self.lesson.steps.iter().take(index).rev();
+        let mut answered = before.filter_map(|step| match step {
             LessonStep::Predict(_) => Some(false),
             LessonStep::WatchStep(watch) => watch.answers.as_ref().map(|_| true),
             LessonStep::Read(_)
@@ -69,8 +68,8 @@ impl Guide {
             | LessonStep::Question(_)
             | LessonStep::Summary => None,
         });
-        let is_answered = turns.next() == Some(true);
-        match self.lesson.steps.get(place) {
+        let is_answered = answered.next() == Some(true);
+        match self.lesson.steps.get(index) {
             Some(LessonStep::WatchStep(watch)) if watch.answers.is_some() => Path::PartResult,
             Some(LessonStep::Read(_) | LessonStep::WatchStep(_)) if is_answered => {
                 Path::PartExplanation
@@ -85,12 +84,12 @@ impl Guide {
         }
     }
 
-    /// The number of the current step among those of its part, and how many they are.
-    pub(super) fn among_its_kind(&self) -> [(&'static str, String); 2] {
-        let own = self.part(self.step);
-        let count = |end: usize| (0..end).filter(|place| self.part(*place) == own).count();
-        let (number, all) = (count(self.step + 1), count(self.lesson.steps.len()));
-        [("number", number.to_string()), ("all", all.to_string())]
+    /// The position of the current step among the steps with the same label, and their count.
+    pub(super) fn step_number_args(&self) -> [(&'static str, String); 2] {
+        let label = self.step_label(self.step);
+        let count = |end: usize| (0..end).filter(|index| self.step_label(*index) == label).count();
+        let (number, total) = (count(self.step + 1), count(self.lesson.steps.len()));
+        [("number", number.to_string()), ("all", total.to_string())]
     }
 }
 
@@ -114,112 +113,126 @@ impl Lessons {
             None => {
                 let id = self.current_chapter(cx.exercises);
                 let step = self.lessons.chapters.get(&id).map_or(0, |record| record.step);
-                self.open_lesson(cx, &id, step, Way::Forward);
+                self.open_lesson(cx, &id, step, EntryDirection::Forward);
             }
         }
-        // Merely looking leaves no file behind.
+        // Opening the course must not create a progress file.
         self.unsaved = before;
     }
 
     /// Opens a chapter where it was left, or at its beginning if it was finished.
     pub(crate) fn open_chapter(&mut self, cx: &mut LessonContext<'_>, id: &str) {
         let step = self.lessons.chapters.get(id).map_or(0, |record| record.step);
-        self.open_lesson(cx, id, step, Way::Forward);
+        self.open_lesson(cx, id, step, EntryDirection::Forward);
         if self.guide.as_ref().is_some_and(|guide| *guide.current() == LessonStep::Summary) {
-            self.go_to_step(cx, 0, Way::Forward);
+            self.go_to_step(cx, 0, EntryDirection::Forward);
         }
     }
 
-    fn open_lesson(&mut self, cx: &mut LessonContext<'_>, id: &str, step: usize, way: Way) {
+    fn open_lesson(
+        &mut self,
+        cx: &mut LessonContext<'_>,
+        id: &str,
+        step: usize,
+        direction: EntryDirection,
+    ) {
         let lang = cx.ui.look.lang;
         let missing = || Err(Path::NoChapter.fill(lang, &[("id", id)]));
         match load_lesson(id, lang).unwrap_or_else(missing) {
             Ok(lesson) => {
                 self.close_step(cx);
-                self.guide = Some(Box::new(Guide {
+                self.guide = Some(Box::new(GuidedPath {
                     lesson: Arc::new(lesson),
                     step: 0,
                     page: 0,
-                    form: Form::default(),
-                    phase: Phase::Still,
-                    trying: Trying::default(),
-                    trouble: None,
-                    parked: None,
+                    form: AnswerForm::default(),
+                    phase: WatchPhase::Idle,
+                    kubectl_step: KubectlStepState::default(),
+                    error: None,
+                    cached_session: None,
                 }));
-                self.go_to_step(cx, step, way);
+                self.go_to_step(cx, step, direction);
             }
-            Err(why) => {
-                self.leave_path(cx);
-                cx.ui.tell(Role::Bad, why);
+            Err(error) => {
+                self.leave_guided_path(cx);
+                cx.ui.tell(Role::Bad, error);
             }
         }
     }
 
-    /// The same place in the language that was just chosen.
-    pub(crate) fn translate_path(&mut self, cx: &mut LessonContext<'_>) {
+    /// Reloads the lesson in the selected language, staying on the same step.
+    pub(crate) fn reload_lesson_language(&mut self, cx: &mut LessonContext<'_>) {
         self.unsaved.language = true;
         let Some(guide) = &mut self.guide else { return };
         let (id, step) = (guide.lesson.front_matter.id.clone(), guide.step);
         let Some(Ok(lesson)) = load_lesson(&id, cx.ui.look.lang) else { return };
-        let is_alike = lesson.steps.len() == guide.lesson.steps.len();
+        let has_same_steps = lesson.steps.len() == guide.lesson.steps.len();
         guide.lesson = Arc::new(lesson);
-        // Work on an exercise or in the prompt is not thrown away for a language.
-        if !is_alike || matches!(guide.current(), LessonStep::WatchStep(_)) {
+        // Switching languages must not discard work in an exercise or the prompt.
+        if !has_same_steps || matches!(guide.current(), LessonStep::WatchStep(_)) {
             let before = self.unsaved;
-            self.open_lesson(cx, &id, step, Way::Forward);
+            self.open_lesson(cx, &id, step, EntryDirection::Forward);
             self.unsaved = before;
         }
     }
 
-    /// Closes what the current step has opened.
+    /// Closes the run, exercise and overlay of the current step.
     fn close_step(&mut self, cx: &mut LessonContext<'_>) {
-        let stage = cx.ui.stage.take();
+        let session = cx.ui.session.take();
         if let Some(guide) = &mut self.guide
-            && let (LessonStep::WatchStep(_), Some(mut stage)) = (guide.current(), stage)
+            && let (LessonStep::WatchStep(_), Some(mut session)) = (guide.current(), session)
         {
-            stage.stop();
-            guide.parked = (stage.branches.len() == 1 && !stage.is_served).then_some(stage);
+            session.stop();
+            guide.cached_session =
+                (session.branches.len() == 1 && !session.is_served).then_some(session);
         }
         cx.exercises.close_exercise();
         cx.ui.overlay = None;
-        cx.ui.opened += 1;
+        cx.ui.open_count += 1;
         cx.kubectl.close();
-        cx.ui.cache = build_screen::Cache::default();
+        cx.ui.cache = build_screen::PageCache::default();
     }
 
-    /// To the course overview.
-    pub(crate) fn leave_path(&mut self, cx: &mut LessonContext<'_>) {
+    /// Returns to the course overview.
+    pub(crate) fn leave_guided_path(&mut self, cx: &mut LessonContext<'_>) {
         self.close_step(cx);
         self.guide = None;
-        cx.ui.home.chosen = None;
+        cx.ui.home.selected = None;
     }
 
-    pub(super) fn go_to_step(&mut self, cx: &mut LessonContext<'_>, step: usize, way: Way) {
+    pub(super) fn go_to_step(
+        &mut self,
+        cx: &mut LessonContext<'_>,
+        step: usize,
+        direction: EntryDirection,
+    ) {
         self.close_step(cx);
         let Some(guide) = &mut self.guide else { return };
         let lesson = Arc::clone(&guide.lesson);
         guide.step = step.min(lesson.steps.len().saturating_sub(1));
-        guide.page = if way == Way::Back { usize::MAX } else { 0 };
-        (guide.form, guide.trying) = (Form::default(), Trying::default());
-        (guide.phase, guide.trouble) = (Phase::Still, None);
+        guide.page = if direction == EntryDirection::Back { usize::MAX } else { 0 };
+        (guide.form, guide.kubectl_step) = (AnswerForm::default(), KubectlStepState::default());
+        (guide.phase, guide.error) = (WatchPhase::Idle, None);
         self.lessons.last.clone_from(&lesson.front_matter.id);
         let record = self.lessons.of(&lesson.front_matter.id);
         (record.step, record.reached) = (guide.step, record.reached.max(guide.step));
         self.unsaved.lessons = true;
         match lesson.steps.get(guide.step) {
-            Some(LessonStep::Predict(asked)) => {
-                let guess = record.guesses.get(&asked.name).copied();
-                guide.form.cursor = guess.filter(|guess| *guess < asked.options.len());
+            Some(LessonStep::Predict(prediction)) => {
+                let guess = record.guesses.get(&prediction.name).copied();
+                guide.form.cursor = guess.filter(|guess| *guess < prediction.options.len());
             }
-            Some(LessonStep::WatchStep(watch)) => self.begin_watching(cx.ui, watch, way),
-            Some(LessonStep::Kubectl(commands)) => self.begin_trying(cx.ui, cx.kubectl, commands),
+            Some(LessonStep::WatchStep(watch)) => self.begin_watching(cx.ui, watch, direction),
+            Some(LessonStep::Kubectl(commands)) => {
+                self.begin_kubectl_step(cx.ui, cx.kubectl, commands)
+            }
             Some(LessonStep::Exercise(_)) => guide.form.cursor = Some(0),
             Some(LessonStep::Read(_) | LessonStep::Question(_) | LessonStep::Summary) | None => {}
         }
     }
 
-    /// The next page, step or chapter; after the last chapter, the overview.
-    pub(super) fn go_on(&mut self, cx: &mut LessonContext<'_>) {
+    /// Advances to the next page, step or chapter, or to the overview after the last chapter.
+    pub(super) fn next_page(&mut self, cx: &mut LessonContext<'_>) {
         let pages = self.step_pages(cx.ui, cx.kubectl, cx.exercises).len();
         let Some(guide) = &mut self.guide else { return };
         if guide.page < pages.saturating_sub(1) {
@@ -231,48 +244,50 @@ impl Lessons {
 
     pub(super) fn next_step(&mut self, cx: &mut LessonContext<'_>) {
         let Some(guide) = &self.guide else { return };
-        let is_text = |place| {
-            ![Path::PartExercise, Path::PartQuiz, Path::PartSummary].contains(&guide.part(place))
+        let is_text = |index| {
+            ![Path::PartExercise, Path::PartQuiz, Path::PartSummary]
+                .contains(&guide.step_label(index))
         };
         let step = guide.step;
         if is_text(step) && !is_text(step + 1) {
             self.lessons.of(&guide.lesson.front_matter.id).is_read = true;
         }
         if *guide.current() != LessonStep::Summary {
-            return self.go_to_step(cx, step + 1, Way::Forward);
+            return self.go_to_step(cx, step + 1, EntryDirection::Forward);
         }
-        match self.neighbour(1) {
+        match self.chapter_at_offset(1) {
             Some(id) => self.open_chapter(cx, id),
-            None => self.leave_path(cx),
+            None => self.leave_guided_path(cx),
         }
     }
 
-    /// The page, step or chapter before.
-    pub(super) fn go_back(&mut self, cx: &mut LessonContext<'_>) {
+    /// Returns to the previous page, step or chapter.
+    pub(super) fn previous_page(&mut self, cx: &mut LessonContext<'_>) {
         let pages = self.step_pages(cx.ui, cx.kubectl, cx.exercises).len();
         let Some(guide) = &mut self.guide else { return };
         let (page, step) = (guide.page.min(pages.saturating_sub(1)), guide.step);
         if cx.exercises.is_open() {
-            self.go_to_step(cx, step, Way::Forward);
+            self.go_to_step(cx, step, EntryDirection::Forward);
         } else if page > 0 {
             guide.page = page - 1;
         } else if step > 0 {
-            self.go_to_step(cx, step - 1, Way::Back);
-        } else if let Some(id) = self.neighbour(-1) {
-            self.open_lesson(cx, id, usize::MAX, Way::Back);
+            self.go_to_step(cx, step - 1, EntryDirection::Back);
+        } else if let Some(id) = self.chapter_at_offset(-1) {
+            self.open_lesson(cx, id, usize::MAX, EntryDirection::Back);
         }
     }
 
-    /// The chapter so many places after the open one.
-    pub(super) fn neighbour(&self, by: isize) -> Option<&'static str> {
+    pub(super) fn chapter_at_offset(&self, offset: isize) -> Option<&'static str> {
         let id = &self.guide.as_ref()?.lesson.front_matter.id;
-        let all = outlines().iter().filter(|it| !it.head.draft || it.head.id == *id);
-        let all: Vec<&str> = all.map(|outline| outline.head.id.as_str()).collect();
-        let here = all.iter().position(|own| own == id)?;
-        all.get(here.checked_add_signed(by)?).copied()
+        let chapters = chapter_outlines()
+            .iter()
+            .filter(|outline| !outline.head.draft || outline.head.id == *id);
+        let ids: Vec<&str> = chapters.map(|outline| outline.head.id.as_str()).collect();
+        let current = ids.iter().position(|chapter| chapter == id)?;
+        ids.get(current.checked_add_signed(offset)?).copied()
     }
 
-    /// Leaves the step out. An unsolved exercise is recorded as skipped.
+    /// An unsolved exercise is recorded as skipped.
     pub(crate) fn skip_step(&mut self, cx: &mut LessonContext<'_>) {
         if let Some(LessonStep::Exercise(id)) = self.guide.as_ref().map(|guide| guide.current()) {
             cx.exercises.mark_skipped(cx.ui, id);
@@ -280,75 +295,82 @@ impl Lessons {
         self.next_step(cx);
     }
 
-    /// Lists the chapter's steps.
-    pub(super) fn ask_step(&self, ui: &mut UiState) {
+    pub(super) fn open_step_menu(&self, ui: &mut UiState) {
         let (Some(guide), lang) = (&self.guide, ui.look.lang) else { return };
         let record = self.lessons.chapters.get(&guide.lesson.front_matter.id);
         let reached = record.map_or(0, |record| record.reached);
-        let headings = headings(&guide.lesson, reached, lang);
-        let item = |(place, step): (usize, &LessonStep)| {
-            let about = match step {
+        let headings = step_headings(&guide.lesson, reached, lang);
+        let item = |(index, step): (usize, &LessonStep)| {
+            let description = match step {
                 LessonStep::Read(_) | LessonStep::WatchStep(WatchStep { answers: None, .. }) => {
-                    headings.get(place).cloned().unwrap_or_default()
+                    headings.get(index).cloned().unwrap_or_default()
                 }
-                LessonStep::Kubectl(it) => it.lines.first().cloned().unwrap_or_default(),
+                LessonStep::Kubectl(commands) => {
+                    commands.lines.first().cloned().unwrap_or_default()
+                }
                 LessonStep::Exercise(id)
                 | LessonStep::Question(crate::course::quiz::Quiz { id, .. }) => id.clone(),
                 LessonStep::Predict(_) | LessonStep::WatchStep(_) | LessonStep::Summary => {
                     String::new()
                 }
             };
-            let name = format!("{:>2} {}", place + 1, guide.part(place).text(lang));
-            Item::new(Text::plain(name), Text::new(Role::Faint, about), Doing::LessonStep(place))
+            let name = format!("{:>2} {}", index + 1, guide.step_label(index).text(lang));
+            MenuItem::new(
+                Text::plain(name),
+                Text::new(Role::Faint, description),
+                MenuAction::LessonStep(index),
+            )
         };
-        let (items, here) = (guide.lesson.steps.iter().enumerate().map(item).collect(), guide.step);
-        ui.ask_titled(Ask::Menu, Path::Steps.text(lang), None, items);
+        let (items, current) =
+            (guide.lesson.steps.iter().enumerate().map(item).collect(), guide.step);
+        ui.open_prompt_with_title(PromptKind::Menu, Path::Steps.text(lang), None, items);
         if let Some(overlay) = &mut ui.overlay {
-            overlay.chosen = Some(here);
+            overlay.selected = Some(current);
         }
     }
 
-    /// Follows what a key or the time has done. True when the screen changed.
-    pub(crate) fn follow_path(&mut self, cx: &mut LessonContext<'_>) -> bool {
+    /// Updates the current step after a key press or a tick. Returns true if the screen changed.
+    pub(crate) fn update_guided_path(&mut self, cx: &mut LessonContext<'_>) -> bool {
         let Some(guide) = &self.guide else { return false };
         if let Some(open_id) = cx.exercises.open_exercise() {
-            // Whoever opens another exercise has left the path.
+            // Opening another exercise leaves the guided path.
             if !matches!(guide.current(), LessonStep::Exercise(id) if id == open_id) {
                 self.guide = None;
             }
             return false;
         }
-        self.follow_run(cx.ui) | self.follow_kubectl(cx.ui, cx.kubectl)
+        self.advance_watch_phase(cx.ui) | self.update_kubectl_step(cx.ui, cx.kubectl)
     }
 
     pub(crate) fn open_quiz(&mut self, cx: &mut LessonContext<'_>, chapter: &str) {
         let before = (self.unsaved, self.lessons.clone());
         self.open_chapter(cx, chapter);
         let is_question = |step: &LessonStep| matches!(step, LessonStep::Question(_));
-        let first = self.guide.as_ref().and_then(|it| it.lesson.steps.iter().position(is_question));
+        let first =
+            self.guide.as_ref().and_then(|guide| guide.lesson.steps.iter().position(is_question));
         if let Some(step) = first {
-            self.go_to_step(cx, step, Way::Forward);
+            self.go_to_step(cx, step, EntryDirection::Forward);
         }
         (self.unsaved, self.lessons) = before;
     }
 }
 
-/// The heading that each step stands under. The first one after a prediction may be its answer, and
-/// is withheld until the result was reached.
-fn headings(lesson: &Lesson, reached: usize, lang: Lang) -> Vec<String> {
+/// Returns the section heading of each step. The first heading after a prediction may reveal the answer, so
+/// it is hidden until the learner reaches the result.
+fn step_headings(lesson: &Lesson, reached: usize, lang: Lang) -> Vec<String> {
     let (mut current, mut is_answer) = (lesson.front_matter.name(lang).to_owned(), false);
-    let under = |(place, step): (usize, &LessonStep)| {
+    let heading_for = |(index, step): (usize, &LessonStep)| {
         if matches!(step, LessonStep::WatchStep(WatchStep { answers: Some(_), .. })) {
-            is_answer = place > reached;
+            is_answer = index > reached;
         } else if let LessonStep::Read(blocks) = step
             && let Some(ProseBlock::Heading(level, heading)) = blocks.first()
             && *level != FILE_NAME_LEVEL
         {
-            let is_withheld = std::mem::take(&mut is_answer);
-            current = if is_withheld { Path::AfterPrediction.text(lang) } else { heading }
-                .replace('`', "");
+            let is_hidden = std::mem::take(&mut is_answer);
+            current =
+                if is_hidden { Path::AfterPrediction.text(lang) } else { heading }.replace('`', "");
         }
         current.clone()
     };
-    lesson.steps.iter().enumerate().map(under).collect()
+    lesson.steps.iter().enumerate().map(heading_for).collect()
 }

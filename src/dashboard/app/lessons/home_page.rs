@@ -8,65 +8,66 @@ use crate::course::scenario_translations::ScenarioTranslations;
 use crate::course::{ExerciseState, chapter, embedded_assets, exercise, lesson_steps, quiz};
 use crate::dashboard::app::exercises::Exercises;
 use crate::dashboard::app::ui_state::UiState;
-use crate::dashboard::page_model::{Block, Column, Page, Role, Row, Table, Target, Text, Tier};
+use crate::dashboard::page_model::{
+    Block, Column, Page, PageRow, Role, SizeTier, Table, Target, Text,
+};
 use crate::texts::dashboard::general::Say;
 use crate::texts::dashboard::guided_path::Path;
 use crate::texts::{Key as _, Lang};
 
 use super::Lessons;
 
-/// What the overview needs of a chapter.
+/// The chapter data shown in the overview.
 #[derive(Debug)]
-pub(super) struct Outline {
+pub(super) struct ChapterOutline {
     pub(super) head: FrontMatter,
-    /// Its title in English.
-    english: String,
-    /// The names of its predictions, and the ids of its questions.
+    english_title: String,
+    /// The names of the chapter's predictions. `questions` has the ids of its quiz questions.
     predictions: Vec<String>,
     questions: Vec<String>,
-    /// The ids of those of its exercises that are incidents.
+    /// The ids of the exercises that are incidents.
     incidents: Vec<String>,
 }
 
-impl Outline {
+impl ChapterOutline {
     pub(super) fn title(&self, lang: Lang) -> &str {
-        if lang == Lang::En { &self.english } else { &self.head.title }
+        if lang == Lang::En { &self.english_title } else { &self.head.title }
     }
 }
 
 impl Lessons {
-    /// What can be opened.
+    /// Lists the chapters and scenarios.
     pub(crate) fn home_page(&self, ui: &UiState, exercises: &Exercises) -> Page {
         if self.guide.is_some() {
             return Page::default();
         }
         let lang = ui.look.lang;
-        let column = |head: &str, from: Tier, least: u16, share: u16| Column {
+        let column = |head: &str, from: SizeTier, min: u16, share: u16| Column {
             head: head.to_owned(),
             from,
-            least,
+            least: min,
             share,
             right: false,
         };
         let lessons = Table {
             columns: vec![
-                Column { right: true, ..column("", Tier::Small, 2, 0) },
-                column(Say::HomeLesson.text(lang), Tier::Small, 24, 1),
-                column(Path::ColumnLesson.text(lang), Tier::Small, 5, 0),
-                column(Path::ColumnPrediction.text(lang), Tier::Normal, 5, 0),
-                column(Path::ColumnExercises.text(lang), Tier::Small, 5, 0),
-                column(Path::ColumnIncidents.text(lang), Tier::Normal, 5, 0),
-                column(Path::ColumnQuiz.text(lang), Tier::Small, 5, 0),
-                column(Say::HomeMinutes.text(lang), Tier::Wide, 6, 0),
-                column(Say::HomeScenario.text(lang), Tier::Wide, 16, 0),
+                Column { right: true, ..column("", SizeTier::Small, 2, 0) },
+                column(Say::HomeLesson.text(lang), SizeTier::Small, 24, 1),
+                column(Path::ColumnLesson.text(lang), SizeTier::Small, 5, 0),
+                column(Path::ColumnPrediction.text(lang), SizeTier::Normal, 5, 0),
+                column(Path::ColumnExercises.text(lang), SizeTier::Small, 5, 0),
+                column(Path::ColumnIncidents.text(lang), SizeTier::Normal, 5, 0),
+                column(Path::ColumnQuiz.text(lang), SizeTier::Small, 5, 0),
+                column(Say::HomeMinutes.text(lang), SizeTier::Wide, 6, 0),
+                column(Say::HomeScenario.text(lang), SizeTier::Wide, 16, 0),
             ],
             rows: self.lesson_rows(ui, exercises),
             empty: String::new(),
         };
         let scenarios = Table {
             columns: vec![
-                column(Say::HomeName.text(lang), Tier::Small, 20, 0),
-                column(Say::HomeTitle.text(lang), Tier::Small, 20, 1),
+                column(Say::HomeName.text(lang), SizeTier::Small, 20, 0),
+                column(Say::HomeTitle.text(lang), SizeTier::Small, 20, 1),
             ],
             rows: scenario_rows(ui.look.lang),
             empty: String::new(),
@@ -80,41 +81,44 @@ impl Lessons {
                 Block::Heading(Text::new(Role::Title, Say::HomeScenarios.text(lang))),
                 Block::Prose(vec![Text::plain(intro)]),
                 Block::Table(scenarios),
-                Block::Prose(drafts(ui)),
+                Block::Prose(draft_chapters_note(ui)),
             ],
         }
     }
 
-    fn lesson_rows(&self, ui: &UiState, exercises: &Exercises) -> Vec<Row> {
+    fn lesson_rows(&self, ui: &UiState, exercises: &Exercises) -> Vec<PageRow> {
         let current = self.current_chapter(exercises);
-        let rows = outlines().iter().filter(|outline| !outline.head.draft).map(|outline| {
+        let rows = chapter_outlines().iter().filter(|outline| !outline.head.draft).map(|outline| {
             let head = &outline.head;
-            let mut cells =
-                vec![Text::plain(number_of(&head.id)), Text::plain(outline.title(ui.look.lang))];
-            let [lesson, guesses, exercise_tally, quiz] = self.standing(ui, exercises, outline);
+            let mut cells = vec![
+                Text::plain(chapter_number(&head.id)),
+                Text::plain(outline.title(ui.look.lang)),
+            ];
+            let [lesson, guesses, exercise_tally, quiz] =
+                self.progress_cells(ui, exercises, outline);
             let solved = outline
                 .incidents
                 .iter()
                 .filter(|id| exercises.progress().state(id) == ExerciseState::Done);
-            let incidents = tally(ui, (solved.count(), outline.incidents.len()));
+            let incidents = format_progress(ui, (solved.count(), outline.incidents.len()));
             cells.extend([lesson, guesses, exercise_tally, incidents, quiz]);
             cells.push(Text::plain(head.minutes.to_string()));
             cells.push(Text::new(Role::Faint, head.scenarios.first().cloned().unwrap_or_default()));
             let target = Target::Named(format!("lesson/{}", head.id));
-            Row { target: Some(target), cells, now: head.id == current }
+            PageRow { target: Some(target), cells, now: head.id == current }
         });
         rows.collect()
     }
 
-    /// How far the learner is in a chapter's lesson, predictions, exercises and quiz.
-    pub(super) fn standing(
+    /// The learner's progress in a chapter's lesson, predictions, exercises and quiz.
+    pub(super) fn progress_cells(
         &self,
         ui: &UiState,
         exercises: &Exercises,
-        outline: &Outline,
+        outline: &ChapterOutline,
     ) -> [Text; 4] {
-        let (lang, ascii, none) = (ui.look.lang, ui.look.ascii, ChapterRecord::default());
-        let record = self.lessons.chapters.get(&outline.head.id).unwrap_or(&none);
+        let (lang, ascii, empty) = (ui.look.lang, ui.look.ascii, ChapterRecord::default());
+        let record = self.lessons.chapters.get(&outline.head.id).unwrap_or(&empty);
         let lesson = match (record.is_read, record.reached) {
             (true, _) => Text::state(Role::Good, Path::Read.text(lang), ascii),
             (false, 0) => Text::new(Role::Waiting, Role::Waiting.sign(ascii).unwrap_or_default()),
@@ -128,53 +132,61 @@ impl Lessons {
                 None => text.and(Role::Waiting, "○ "),
             }
         });
-        let [exercises, quiz] = self.counts(exercises, outline).map(|count| tally(ui, count));
+        let [exercises, quiz] =
+            self.chapter_scores(exercises, outline).map(|count| format_progress(ui, count));
         [lesson, guesses, exercises, quiz]
     }
 
-    /// The solved exercises and the rightly answered questions of a chapter, each with their number.
-    fn counts(&self, exercises: &Exercises, outline: &Outline) -> [(usize, usize); 2] {
+    /// Returns `(done, total)` for a chapter's exercises and for its quiz questions.
+    fn chapter_scores(
+        &self,
+        exercises: &Exercises,
+        outline: &ChapterOutline,
+    ) -> [(usize, usize); 2] {
         let (exercise_ids, questions) = (&outline.head.exercises, &outline.questions);
         let solved =
             exercise_ids.iter().filter(|id| exercises.progress().state(id) == ExerciseState::Done);
         let answers = self.lessons.chapters.get(&outline.head.id).map(|record| &record.quiz);
-        let is_right =
-            |id: &&String| answers.and_then(|all| all.get(*id)) == Some(&AnswerOutcome::Right);
+        let is_right = |id: &&String| {
+            answers.and_then(|answers| answers.get(*id)) == Some(&AnswerOutcome::Right)
+        };
         [
             (solved.count(), exercise_ids.len()),
             (questions.iter().filter(is_right).count(), questions.len()),
         ]
     }
 
-    /// The same for the whole course, in a sentence.
+    /// Summarizes the exercise and quiz scores of the whole course in one sentence.
     pub(super) fn course_totals(&self, ui: &UiState, exercises: &Exercises) -> String {
-        type DoneOfAll = (usize, usize);
-        let total = |pick: fn([DoneOfAll; 2]) -> DoneOfAll| {
-            let all = outlines().iter().map(|outline| pick(self.counts(exercises, outline)));
-            let (done, all) = all.fold((0, 0), |sum, one| (sum.0 + one.0, sum.1 + one.1));
+        type Score = (usize, usize);
+        let total = |pick: fn([Score; 2]) -> Score| {
+            let scores = chapter_outlines()
+                .iter()
+                .map(|outline| pick(self.chapter_scores(exercises, outline)));
+            let (done, all) = scores.fold((0, 0), |sum, score| (sum.0 + score.0, sum.1 + score.1));
             format!("{done}/{all}")
         };
-        let args = [("exercises", total(|[own, _]| own)), ("questions", total(|[_, own]| own))];
+        let args =
+            [("exercises", total(|[score, _]| score)), ("questions", total(|[_, score]| score))];
         Path::CourseTotals.fill(ui.look.lang, &args)
     }
 
-    /// The chapter in which the learner stopped. For one who has only done exercises, it is the
-    /// chapter of the first that is still open.
+    /// The chapter where the learner left off, or else the first chapter with an unfinished exercise.
     pub(super) fn current_chapter(&self, exercises: &Exercises) -> String {
-        let all = || outlines().iter().map(|outline| &outline.head).filter(|head| !head.draft);
+        let chapters =
+            || chapter_outlines().iter().map(|outline| &outline.head).filter(|head| !head.draft);
         let is_open = |id: &String| {
             !matches!(exercises.progress().state(id), ExerciseState::Done | ExerciseState::Skipped)
         };
-        let last = all().find(|head| head.id == self.lessons.last);
-        let open = || all().find(|head| head.exercises.iter().any(is_open));
-        last.or_else(open).or(all().next()).map(|head| head.id.clone()).unwrap_or_default()
+        let last = chapters().find(|head| head.id == self.lessons.last);
+        let open = || chapters().find(|head| head.exercises.iter().any(is_open));
+        last.or_else(open).or(chapters().next()).map(|head| head.id.clone()).unwrap_or_default()
     }
 }
 
-/// The chapters of which only the goals are written yet.
-fn drafts(ui: &UiState) -> Vec<Text> {
-    let drafts = outlines().iter().filter(|outline| outline.head.draft);
-    let titles: Vec<String> = drafts.map(|it| numbered(it, ui.look.lang)).collect();
+fn draft_chapters_note(ui: &UiState) -> Vec<Text> {
+    let drafts = chapter_outlines().iter().filter(|outline| outline.head.draft);
+    let titles: Vec<String> = drafts.map(|outline| numbered_title(outline, ui.look.lang)).collect();
     if titles.is_empty() {
         return Vec::new();
     }
@@ -182,35 +194,36 @@ fn drafts(ui: &UiState) -> Vec<Text> {
     vec![Text::new(Role::Faint, text)]
 }
 
-/// So many of all, with the sign of their state; nothing where there are none.
-fn tally(ui: &UiState, (done, all): (usize, usize)) -> Text {
+/// Formats `done/total` with a status icon. Empty if the total is 0.
+fn format_progress(ui: &UiState, (done, total): (usize, usize)) -> Text {
     let role = match done {
-        _ if all == 0 => return Text::default(),
+        _ if total == 0 => return Text::default(),
         0 => Role::Waiting,
-        _ if done < all => Role::Starting,
+        _ if done < total => Role::Starting,
         _ => Role::Good,
     };
-    Text::state(role, format!("{done}/{all}"), ui.look.ascii)
+    Text::state(role, format!("{done}/{total}"), ui.look.ascii)
 }
 
-/// The chapters in their order. Reading all of them takes longer than a frame, so it is done once.
-pub(super) fn outlines() -> &'static [Outline] {
-    fn outline(id: &str) -> Option<Outline> {
+/// The chapters in order. Cached, because loading them takes longer than a frame.
+pub(super) fn chapter_outlines() -> &'static [ChapterOutline] {
+    fn outline(id: &str) -> Option<ChapterOutline> {
         let head = chapter(id)?.value?.head;
         let translated = localized_chapter(id, Lang::En).and_then(|loaded| loaded.value);
-        let english = translated.as_ref().map_or(&head, |it| &it.head).name(Lang::En).to_owned();
+        let english_title =
+            translated.as_ref().map_or(&head, |chapter| &chapter.head).name(Lang::En).to_owned();
         let questions = quiz::of_chapter(id).and_then(|loaded| loaded.value).unwrap_or_default();
         let questions = questions.into_iter().map(|question| question.id).collect();
         let incidents = head.exercises.iter().filter(|id| is_incident(id)).cloned().collect();
-        Some(Outline {
+        Some(ChapterOutline {
             head,
-            english,
+            english_title,
             predictions: lesson_steps::prediction_names(id),
             questions,
             incidents,
         })
     }
-    static OUTLINES: LazyLock<Vec<Outline>> = LazyLock::new(|| {
+    static OUTLINES: LazyLock<Vec<ChapterOutline>> = LazyLock::new(|| {
         let paths = embedded_assets::chapters();
         let ids = paths.iter().filter_map(|path| path.rsplit('/').next()?.strip_suffix(".md"));
         ids.filter_map(outline).collect()
@@ -218,27 +231,29 @@ pub(super) fn outlines() -> &'static [Outline] {
     &OUTLINES
 }
 
-/// The first screen waits for this, so only a file that has the word is parsed.
+/// Runs at startup, so only files that contain "incident" are parsed.
 fn is_incident(id: &str) -> bool {
     let text = embedded_assets::text(&embedded_assets::path_of(id, "exercise.ron"));
     text.is_some_and(|text| text.contains("incident"))
-        && exercise(id).and_then(|loaded| loaded.value).is_some_and(|it| it.incident.is_some())
+        && exercise(id)
+            .and_then(|loaded| loaded.value)
+            .is_some_and(|exercise| exercise.incident.is_some())
 }
 
-/// `3` for `03-bir-podun-dogusu`.
-pub(super) fn number_of(id: &str) -> &str {
+/// Returns `3` for `03-bir-podun-dogusu`.
+pub(super) fn chapter_number(id: &str) -> &str {
     let number = id.split('-').next().unwrap_or_default();
     number.strip_prefix('0').unwrap_or(number)
 }
 
-/// `14 Arıza Günü`.
-fn numbered(outline: &Outline, lang: Lang) -> String {
-    format!("{:>2} {}", number_of(&outline.head.id), outline.title(lang))
+/// For example, `14 Arıza Günü`.
+fn numbered_title(outline: &ChapterOutline, lang: Lang) -> String {
+    format!("{:>2} {}", chapter_number(&outline.head.id), outline.title(lang))
 }
 
-fn scenario_rows(lang: Lang) -> Vec<Row> {
+fn scenario_rows(lang: Lang) -> Vec<PageRow> {
     let texts = ScenarioTranslations::of(lang);
-    let rows = embedded_assets::scenarios().into_iter().map(|(name, title)| Row {
+    let rows = embedded_assets::scenarios().into_iter().map(|(name, title)| PageRow {
         target: Some(Target::Named(format!("scenario/{name}"))),
         cells: vec![Text::plain(name), Text::plain(texts.said(&title).unwrap_or(&title))],
         now: false,

@@ -11,22 +11,22 @@ mod home_page;
 use crate::course::lesson_progress::LessonProgress;
 
 use super::exercises::Exercises;
-use super::kubectl_prompt::Prompt;
+use super::kubectl_prompt::KubectlPrompt;
 use super::ui_state::UiState;
 
 /// The open chapter, and the learner's progress in all chapters.
 #[derive(Debug, Default)]
 pub(super) struct Lessons {
     lessons: LessonProgress,
-    unsaved: guided_path::Unsaved,
-    /// The open chapter of the guided path; its runs and exercises stand on the stage.
-    guide: Option<Box<guided_path::Guide>>,
+    unsaved: guided_path::UnsavedChanges,
+    /// The open chapter of the guided path. Its runs are in `session`.
+    guide: Option<Box<guided_path::GuidedPath>>,
 }
 
 /// The parts of the dashboard that a lesson step opens and closes.
 pub(super) struct LessonContext<'a> {
     pub(super) ui: &'a mut UiState,
-    pub(super) kubectl: &'a mut Prompt,
+    pub(super) kubectl: &'a mut KubectlPrompt,
     pub(super) exercises: &'a mut Exercises,
 }
 
@@ -50,12 +50,12 @@ impl Lessons {
 
     /// Opens a step of the current chapter at its beginning.
     pub(super) fn open_step(&mut self, cx: &mut LessonContext<'_>, step: usize) {
-        self.go_to_step(cx, step, guided_path::Way::Forward);
+        self.go_to_step(cx, step, guided_path::EntryDirection::Forward);
     }
 
     pub(super) fn is_chasing(&self, ui: &UiState) -> bool {
         let seeks = self.guide.as_ref().is_some_and(|guide| guide.phase.is_seeking());
-        ui.stage.as_ref().is_some_and(|stage| seeks || stage.is_chasing())
+        ui.session.as_ref().is_some_and(|session| seeks || session.is_seeking())
     }
 
     pub(super) fn open_chapter_id(&self) -> Option<&str> {

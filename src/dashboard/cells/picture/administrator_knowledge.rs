@@ -1,84 +1,122 @@
 //! Draws the administrator's knowledge of machines without Kubernetes, in place of the node status.
 
-use crate::dashboard::cells::styled_line::{cut, width};
+use crate::dashboard::cells::styled_line::{truncate, width};
 use crate::dashboard::color_palette::Tint;
-use crate::dashboard::picture::{Cluster, Knows, Node, Person};
+use crate::dashboard::picture::{AdministratorView, ClusterPicture, MachineKnowledge, NodeView};
 use crate::texts::Key as _;
 use crate::texts::dashboard::views::cluster_picture::Label;
 
-use super::canvas::Canvas;
-use super::machine_with_pods::Place;
+use super::canvas::PictureCanvas;
+use super::machine_with_pods::CellRect;
 
-/// The person with what is being done, in a frame of three rows.
-pub(super) fn above(canvas: &mut Canvas<'_>, y: usize, person: &Person) {
+/// Draws the administrator's current activity in a three-row box.
+pub(super) fn draw_administrator(
+    canvas: &mut PictureCanvas<'_>,
+    y: usize,
+    person: &AdministratorView,
+) {
     let name = format!(" {} ", Label::Person.text(canvas.lang));
-    let wide = (width(&person.does) + 6).clamp(width(&name) + 6, canvas.width().saturating_sub(4));
-    let x = canvas.width().saturating_sub(wide) / 2;
-    canvas.frame((x, y), (wide, 3), Tint::Rest, person.sleeps);
-    canvas.put(x + 2, y, &name, Tint::Text);
-    does(canvas, (x + 3, y + 1), wide.saturating_sub(6), person);
+    let total_width =
+        (width(&person.does) + 6).clamp(width(&name) + 6, canvas.width().saturating_sub(4));
+    let x = canvas.width().saturating_sub(total_width) / 2;
+    canvas.draw_border((x, y), (total_width, 3), Tint::Rest, person.sleeps);
+    canvas.draw_text(x + 2, y, &name, Tint::Text);
+    draw_activity(canvas, (x + 3, y + 1), total_width.saturating_sub(6), person);
 }
 
-/// What is being done; nobody can be reached at night.
-fn does(canvas: &mut Canvas<'_>, (x, y): (usize, usize), room: usize, person: &Person) {
+/// Uses the warning colour while the administrator is asleep.
+fn draw_activity(
+    canvas: &mut PictureCanvas<'_>,
+    (x, y): (usize, usize),
+    available_width: usize,
+    person: &AdministratorView,
+) {
     let tint = if person.sleeps { Tint::Wait } else { Tint::Text };
-    canvas.put(x, y, &cut(&person.does, room), tint);
+    canvas.draw_text(x, y, &truncate(&person.does, available_width), tint);
 }
 
-/// The three rows of the band: whose belief it is; the machines stand below.
-pub(super) fn band(canvas: &mut Canvas<'_>, y: usize, person: &Person, framed: bool) {
-    let wide = canvas.width();
-    canvas.fill((2, y), (wide.saturating_sub(4), 3), Tint::Band);
-    let left = canvas.put(4, y, Label::Known.text(canvas.lang), Tint::Quiet) + 3;
+/// Draws the labelled three-row band above the machines.
+pub(super) fn draw_knowledge_band(
+    canvas: &mut PictureCanvas<'_>,
+    y: usize,
+    person: &AdministratorView,
+    framed: bool,
+) {
+    let total_width = canvas.width();
+    canvas.fill((2, y), (total_width.saturating_sub(4), 3), Tint::Band);
+    let left = canvas.draw_text(4, y, Label::Known.text(canvas.lang), Tint::Quiet) + 3;
     if !framed {
-        let room = wide.saturating_sub(left + 4);
-        let long = width(&person.does).min(room);
-        does(canvas, (wide.saturating_sub(4 + long), y), room, person);
+        let available_width = total_width.saturating_sub(left + 4);
+        let text_width = width(&person.does).min(available_width);
+        draw_activity(
+            canvas,
+            (total_width.saturating_sub(4 + text_width), y),
+            available_width,
+            person,
+        );
     }
 }
 
-/// How many containers run, where machines are too many for a word each.
-pub(super) fn sum(canvas: &mut Canvas<'_>, y: usize, person: &Person) {
-    canvas.put(4, y, &person.sum, Tint::Text);
-}
-
-/// What is known of a machine, above it: two rows.
-pub(super) fn node(
-    canvas: &mut Canvas<'_>,
-    (x, y): (usize, usize),
-    room: usize,
-    one: (&Node, &Knows),
+/// Shows the number of running containers when there are too many machines to list.
+pub(super) fn draw_container_summary(
+    canvas: &mut PictureCanvas<'_>,
+    y: usize,
+    person: &AdministratorView,
 ) {
-    let (node, knows) = one;
-    let tint = if knows.is_wrong { Tint::Wait } else { Tint::Quiet };
-    let end = canvas.put(x, y, &cut(&node.name, room), Tint::Text);
-    canvas.stands_for((x, y), (end - x, 1), &node.target);
-    let fitting = |whole: &str, brief: &str, room| {
-        cut(if width(whole) <= room { whole } else { brief }, room)
-    };
-    let [saw, ago] = &knows.brief;
-    canvas.put(end + 1, y, &fitting(&knows.saw, saw, (x + room).saturating_sub(end + 1)), tint);
-    canvas.put(x, y + 1, &fitting(&knows.ago, ago, room), Tint::Quiet);
+    canvas.draw_text(4, y, &person.sum, Tint::Text);
 }
 
-/// Tables of addresses that lead nowhere, right above the machines that read them.
-pub(super) fn sheets(canvas: &mut Canvas<'_>, person: &Person, places: &[Place]) {
-    for (knows, place) in person.knows.iter().zip(places) {
-        if !knows.stale.is_empty() {
-            canvas.barrier((place.x, place.y - 1), place.wide, "▲", &knows.stale);
+/// Draws a machine's last known state in two rows above it.
+pub(super) fn draw_node_knowledge(
+    canvas: &mut PictureCanvas<'_>,
+    (x, y): (usize, usize),
+    available_width: usize,
+    entry: (&NodeView, &MachineKnowledge),
+) {
+    let (node, knowledge) = entry;
+    let tint = if knowledge.is_wrong { Tint::Wait } else { Tint::Quiet };
+    let end = canvas.draw_text(x, y, &truncate(&node.name, available_width), Tint::Text);
+    canvas.add_target((x, y), (end - x, 1), &node.target);
+    let fit = |full: &str, brief: &str, available_width| {
+        truncate(if width(full) <= available_width { full } else { brief }, available_width)
+    };
+    let [status, ago] = &knowledge.brief;
+    canvas.draw_text(
+        end + 1,
+        y,
+        &fit(&knowledge.saw, status, (x + available_width).saturating_sub(end + 1)),
+        tint,
+    );
+    canvas.draw_text(x, y + 1, &fit(&knowledge.ago, ago, available_width), Tint::Quiet);
+}
+
+/// Marks each machine whose address table is out of date.
+pub(super) fn draw_stale_address_tables(
+    canvas: &mut PictureCanvas<'_>,
+    person: &AdministratorView,
+    rects: &[CellRect],
+) {
+    for (knowledge, rect) in person.knows.iter().zip(rects) {
+        if !knowledge.stale.is_empty() {
+            canvas.draw_barrier((rect.x, rect.y - 1), rect.width, "▲", &knowledge.stale);
         }
     }
 }
 
-/// The person's belief above all machines.
-pub(super) fn belief(
-    canvas: &mut Canvas<'_>,
+/// Draws the last known state of every machine.
+pub(super) fn draw_all_knowledge(
+    canvas: &mut PictureCanvas<'_>,
     y: usize,
-    (cluster, person): (&Cluster, &Person),
-    places: &[Place],
+    (cluster, person): (&ClusterPicture, &AdministratorView),
+    rects: &[CellRect],
 ) {
-    for ((one, knows), place) in cluster.nodes().zip(&person.knows).zip(places) {
-        node(canvas, (place.x + 2, y), place.wide.saturating_sub(4), (one, knows));
+    for ((node, knowledge), rect) in cluster.nodes().zip(&person.knows).zip(rects) {
+        draw_node_knowledge(
+            canvas,
+            (rect.x + 2, y),
+            rect.width.saturating_sub(4),
+            (node, knowledge),
+        );
     }
-    sheets(canvas, person, places);
+    draw_stale_address_tables(canvas, person, rects);
 }

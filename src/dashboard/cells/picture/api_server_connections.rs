@@ -1,152 +1,180 @@
-//! Draws the connections between machines and the API server, with their heartbeats and cuts.
+//! Draws the connections between machines and the API server, with heartbeats and network partitions.
 
 use crate::dashboard::color_palette::Tint;
-use crate::dashboard::picture::{Cluster, Fault, Lack, Node, Waiting};
+use crate::dashboard::picture::{
+    ClusterPicture, MachineFault, NodeView, PendingPodView, PendingReason,
+};
 use crate::kernel::Span;
 use crate::texts::Key as _;
 use crate::texts::dashboard::views::cluster_picture::Label;
 
-use super::canvas::Canvas;
-use super::machine_with_pods::Place;
+use super::canvas::PictureCanvas;
+use super::machine_with_pods::CellRect;
 
-/// A heartbeat that is not older than this is still seen on its way.
-const FRESH: Span = Span::secs(1);
-/// So many frames a message travels.
-const TRAVELS: usize = 4;
+/// A heartbeat up to this age is still drawn in flight.
+const RECENT_HEARTBEAT_AGE: Span = Span::secs(1);
+/// The number of frames that a message is in flight.
+const TRAVEL_FRAMES: usize = 4;
 
-/// The rows from `top` to the machines.
-pub(super) fn ways(canvas: &mut Canvas<'_>, top: usize, cluster: &Cluster, places: &[Place]) {
-    let Some(bottom) = places.first().map(|place| place.y) else { return };
-    let queue = cluster.waiting.iter().any(|pod| pod.lack != Lack::Look);
+/// Draws in the rows between `top` and the machines.
+pub(super) fn draw_connections(
+    canvas: &mut PictureCanvas<'_>,
+    top: usize,
+    cluster: &ClusterPicture,
+    rects: &[CellRect],
+) {
+    let Some(bottom) = rects.first().map(|rect| rect.y) else { return };
+    let queue = cluster.waiting.iter().any(|pod| pod.lack != PendingReason::Look);
     let end = if cluster.waiting.is_empty() { bottom } else { bottom - 2 };
-    for (node, place) in cluster.nodes().zip(places) {
-        way(canvas, (top, end.max(top + 1)), *place, node);
+    for (node, rect) in cluster.nodes().zip(rects) {
+        draw_connection(canvas, (top, end.max(top + 1)), *rect, node);
     }
     let row = if queue { top } else { (top + 1).min(bottom - 1) };
-    for (from, to) in cut(cluster, places) {
-        let word = Label::Cut.text(canvas.lang);
-        canvas.barrier((from.x, row), to.x + to.wide - from.x, "✂", word);
+    for (from, to) in partitioned_ranges(cluster, rects) {
+        let label = Label::Cut.text(canvas.lang);
+        canvas.draw_barrier((from.x, row), to.x + to.width - from.x, "✂", label);
     }
-    waiting(canvas, bottom, (cluster.queue, &cluster.waiting), places);
+    draw_pending_pods(canvas, bottom, (cluster.queue, &cluster.waiting), rects);
 }
 
-pub(super) fn way(canvas: &mut Canvas<'_>, (top, end): (usize, usize), place: Place, node: &Node) {
-    let x = place.middle();
+pub(super) fn draw_connection(
+    canvas: &mut PictureCanvas<'_>,
+    (top, end): (usize, usize),
+    rect: CellRect,
+    node: &NodeView,
+) {
+    let x = rect.middle();
     match node.fault {
-        Some(Fault::Dead | Fault::Frozen) => {
-            canvas.put(x, top, "╵", Tint::Wait);
+        Some(MachineFault::Dead | MachineFault::Frozen) => {
+            canvas.draw_text(x, top, "╵", Tint::Wait);
         }
-        Some(Fault::Cut) => {
-            canvas.put(x, top, "╵", Tint::Wait);
+        Some(MachineFault::Cut) => {
+            canvas.draw_text(x, top, "╵", Tint::Wait);
             if end > top + 2 {
-                canvas.put(x, end - 1, "╷", Tint::Wait);
+                canvas.draw_text(x, end - 1, "╷", Tint::Wait);
             }
         }
-        Some(Fault::KubeletFrozen | Fault::KubeletDead) => {
-            canvas.put(x, top, "╵", Tint::Wait);
+        Some(MachineFault::KubeletFrozen | MachineFault::KubeletDead) => {
+            canvas.draw_text(x, top, "╵", Tint::Wait);
         }
-        // Heartbeats pass without containerd.
-        Some(Fault::RuntimeDead | Fault::ProxyDead) | None => open(canvas, (top, end), x, node),
+        // Heartbeats don't depend on containerd.
+        Some(MachineFault::RuntimeDead | MachineFault::ProxyDead) | None => {
+            draw_healthy_connection(canvas, (top, end), x, node)
+        }
     }
     if let Some(
-        fault @ (Fault::KubeletFrozen | Fault::KubeletDead | Fault::RuntimeDead | Fault::ProxyDead),
+        fault @ (MachineFault::KubeletFrozen
+        | MachineFault::KubeletDead
+        | MachineFault::RuntimeDead
+        | MachineFault::ProxyDead),
     ) = node.fault
     {
-        // It sits on its machine: the machine itself is well.
-        let word = fault.label().text(canvas.lang);
-        canvas.barrier((place.x, end - 1), place.wide, mark(fault), word);
+        // Draw the fault just above the machine, which is itself healthy.
+        let label = fault.label().text(canvas.lang);
+        canvas.draw_barrier((rect.x, end - 1), rect.width, fault_icon(fault), label);
     }
 }
 
-/// The sign of a fault where it closes a way.
-pub(super) const fn mark(fault: Fault) -> &'static str {
+pub(super) const fn fault_icon(fault: MachineFault) -> &'static str {
     match fault {
-        Fault::Cut => "✂",
-        Fault::Frozen | Fault::KubeletFrozen => "❚❚",
-        Fault::Dead | Fault::KubeletDead | Fault::RuntimeDead | Fault::ProxyDead => "✖",
+        MachineFault::Cut => "✂",
+        MachineFault::Frozen | MachineFault::KubeletFrozen => "❚❚",
+        MachineFault::Dead
+        | MachineFault::KubeletDead
+        | MachineFault::RuntimeDead
+        | MachineFault::ProxyDead => "✖",
     }
 }
 
-/// A way on which messages pass.
-fn open(canvas: &mut Canvas<'_>, (top, end): (usize, usize), x: usize, node: &Node) {
+fn draw_healthy_connection(
+    canvas: &mut PictureCanvas<'_>,
+    (top, end): (usize, usize),
+    x: usize,
+    node: &NodeView,
+) {
     (top..end).for_each(|row| {
-        canvas.put(x, row, "│", Tint::Rest);
+        canvas.draw_text(x, row, "│", Tint::Rest);
     });
-    heart(canvas, (top, end), x, node);
+    draw_heartbeat(canvas, (top, end), x, node);
     if let Some(frames) = canvas.motion.descended(&node.name) {
         let rows = end - top;
-        let way = usize::try_from(frames).unwrap_or(0) * rows / TRAVELS;
-        canvas.put(x, top + way.min(rows - 1), "●", Tint::Loud);
+        let offset = usize::try_from(frames).unwrap_or(0) * rows / TRAVEL_FRAMES;
+        canvas.draw_text(x, top + offset.min(rows - 1), "●", Tint::Loud);
     }
 }
 
-/// A heartbeat climbs; where nothing moves it stands half-way while it is fresh.
-fn heart(canvas: &mut Canvas<'_>, (top, end): (usize, usize), x: usize, node: &Node) {
+/// The heartbeat moves upward. Without animation, a recent one is drawn halfway.
+fn draw_heartbeat(
+    canvas: &mut PictureCanvas<'_>,
+    (top, end): (usize, usize),
+    x: usize,
+    node: &NodeView,
+) {
     let rows = end - top;
     let climbed = canvas.motion.climbed(&node.name);
     let row = match climbed {
         Some(frames) => {
-            let way = usize::try_from(frames).unwrap_or(0) * rows / TRAVELS;
-            end - 1 - way.min(rows - 1)
+            let offset = usize::try_from(frames).unwrap_or(0) * rows / TRAVEL_FRAMES;
+            end - 1 - offset.min(rows - 1)
         }
         None if canvas.motion.moves => return,
-        None if node.beat.is_some_and(|beat| beat <= FRESH) => top + rows / 2,
+        None if node.beat.is_some_and(|beat| beat <= RECENT_HEARTBEAT_AGE) => top + rows / 2,
         None => return,
     };
-    canvas.put(x, row, "♥", Tint::Live);
+    canvas.draw_text(x, row, "♥", Tint::Live);
 }
 
-/// Machines side by side that are cut off: the first and the last of each row of them.
-fn cut(cluster: &Cluster, places: &[Place]) -> Vec<(Place, Place)> {
-    let mut found: Vec<(Place, Place)> = Vec::new();
-    let mut places = places.iter();
+/// Returns the first and last machine of each run of adjacent partitioned machines.
+fn partitioned_ranges(cluster: &ClusterPicture, rects: &[CellRect]) -> Vec<(CellRect, CellRect)> {
+    let mut ranges: Vec<(CellRect, CellRect)> = Vec::new();
+    let mut rects = rects.iter();
     for zone in &cluster.zones {
         let mut open = false;
-        for (node, place) in zone.nodes.iter().zip(places.by_ref()) {
-            let severed = node.fault == Some(Fault::Cut);
-            match found.last_mut().filter(|_| open && severed) {
-                Some((_, last)) => *last = *place,
-                None if severed => found.push((*place, *place)),
+        for (node, rect) in zone.nodes.iter().zip(rects.by_ref()) {
+            let severed = node.fault == Some(MachineFault::Cut);
+            match ranges.last_mut().filter(|_| open && severed) {
+                Some((_, last)) => *last = *rect,
+                None if severed => ranges.push((*rect, *rect)),
                 None => {}
             }
             open = severed;
         }
     }
-    found
+    ranges
 }
 
-/// Pods that stand before the machines, and why they do not come in.
-fn waiting(
-    canvas: &mut Canvas<'_>,
+/// Draws the pending pods above the machines, with the reason they are not scheduled.
+fn draw_pending_pods(
+    canvas: &mut PictureCanvas<'_>,
     bottom: usize,
-    (all, pods): (usize, &[Waiting]),
-    places: &[Place],
+    (total, pods): (usize, &[PendingPodView]),
+    rects: &[CellRect],
 ) {
-    let (Some(first), Some(last), Some(pod)) = (places.first(), places.last(), pods.first()) else {
+    let (Some(first), Some(last), Some(pod)) = (rects.first(), rects.last(), pods.first()) else {
         return;
     };
-    let (left, right) = (first.x, last.x + last.wide);
+    let (left, right) = (first.x, last.x + last.width);
     let tile = 12;
     let fit = (right - left + 2) / (tile + 2);
-    let shown = if all > fit { fit - 1 } else { all };
-    let long = shown * (tile + 2);
-    let start = left + (right - left).saturating_sub(long) / 2;
-    for (number, pod) in pods.iter().take(shown).enumerate() {
+    let visible = if total > fit { fit - 1 } else { total };
+    let length = visible * (tile + 2);
+    let start = left + (right - left).saturating_sub(length) / 2;
+    for (number, pod) in pods.iter().take(visible).enumerate() {
         let x = start + number * (tile + 2);
-        let text = crate::dashboard::cells::styled_line::cut(&format!("○ {}", pod.name), tile);
+        let text = crate::dashboard::cells::styled_line::truncate(&format!("○ {}", pod.name), tile);
         let text = format!("{text:<tile$}");
-        canvas.on(x, bottom - 2, &text, (Tint::Loud, Tint::Pod));
-        canvas.stands_for((x, bottom - 2), (tile, 1), &pod.target);
+        canvas.draw_on_background(x, bottom - 2, &text, (Tint::Loud, Tint::Pod));
+        canvas.add_target((x, bottom - 2), (tile, 1), &pod.target);
     }
-    if shown < all {
-        let more = Label::MorePods.fill(canvas.lang, &[("count", (all - shown).to_string())]);
-        canvas.put(start + long, bottom - 2, &more, Tint::Text);
+    if visible < total {
+        let more = Label::MorePods.fill(canvas.lang, &[("count", (total - visible).to_string())]);
+        canvas.draw_text(start + length, bottom - 2, &more, Tint::Text);
     }
-    let lack = pods.iter().map(|pod| pod.lack).find(|lack| *lack != Lack::Look);
-    let key = match lack.unwrap_or(pod.lack) {
-        Lack::Look => return,
-        Lack::Cpu | Lack::Memory => Label::NoFit,
-        Lack::Match => Label::NoMatch,
+    let reason = pods.iter().map(|pod| pod.lack).find(|reason| *reason != PendingReason::Look);
+    let key = match reason.unwrap_or(pod.lack) {
+        PendingReason::Look => return,
+        PendingReason::Cpu | PendingReason::Memory => Label::NoFit,
+        PendingReason::Match => Label::NoMatch,
     };
-    canvas.barrier((left, bottom - 1), right - left, "▼", key.text(canvas.lang));
+    canvas.draw_barrier((left, bottom - 1), right - left, "▼", key.text(canvas.lang));
 }

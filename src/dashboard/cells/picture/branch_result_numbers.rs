@@ -2,42 +2,42 @@
 
 use crate::dashboard::cells::styled_line::width;
 use crate::dashboard::color_palette::Tint;
-use crate::dashboard::picture::{Futures, Row};
+use crate::dashboard::picture::{BranchComparison, WorkloadAvailability};
 use crate::kernel::SimTime;
 use crate::narration::number_format;
 use crate::texts::dashboard::views::compare::Fate as W;
 use crate::texts::{Key as _, Lang};
 
-use super::canvas::Canvas;
+use super::canvas::PictureCanvas;
 
-/// What is compared, and how it came out in each future.
-type Figure = [String; 3];
+/// A label and its value in each branch.
+type ResultRow = [String; 3];
 
-/// Blanks between two columns.
+/// Spaces between two columns.
 const GAP: usize = 4;
 
-/// The names of the futures, when each of the first workloads was whole again, and what was lost.
-pub(super) fn figures(lang: Lang, it: &Futures, most: usize) -> Vec<Figure> {
-    let [old, new] = &it.sides;
-    let mut all = vec![[String::new(), old.name.clone(), new.name.clone()]];
-    all.extend(old.rows.iter().zip(&new.rows).take(most).map(|(old, new)| {
-        let what = W::BackAt.fill(lang, &[("name", old.name.as_str())]);
-        [what, back(lang, old), back(lang, new)]
+/// Rows for the branch names, the recovery times of the first workloads, and the lost requests.
+pub(super) fn result_rows(lang: Lang, futures: &BranchComparison, max: usize) -> Vec<ResultRow> {
+    let [old, new] = &futures.sides;
+    let mut rows = vec![[String::new(), old.name.clone(), new.name.clone()]];
+    rows.extend(old.rows.iter().zip(&new.rows).take(max).map(|(old, new)| {
+        let label = W::BackAt.fill(lang, &[("name", old.name.as_str())]);
+        [label, format_recovery_time(lang, old), format_recovery_time(lang, new)]
     }));
     if old.lost + new.lost > 0 {
-        let what = W::LostRequests.text(lang).to_owned();
-        all.push([
-            what,
+        let label = W::LostRequests.text(lang).to_owned();
+        rows.push([
+            label,
             number_format::count(lang, old.lost),
             number_format::count(lang, new.lost),
         ]);
     }
-    // Names alone compare nothing.
-    if all.len() > 1 { all } else { Vec::new() }
+    // Omit a table that has only its header.
+    if rows.len() > 1 { rows } else { Vec::new() }
 }
 
 /// When a workload had all its pods again.
-fn back(lang: Lang, row: &Row) -> String {
+fn format_recovery_time(lang: Lang, row: &WorkloadAvailability) -> String {
     match row.gaps.last().map(|gap| gap.until) {
         None => W::NeverShort.text(lang).to_owned(),
         Some(None) => W::StaysShort.text(lang).to_owned(),
@@ -48,15 +48,16 @@ fn back(lang: Lang, row: &Row) -> String {
     }
 }
 
-/// The figures from a row on; what differs catches the eye.
-pub(super) fn table(canvas: &mut Canvas<'_>, top: usize, figures: &[Figure]) {
-    let wide = |place: usize| figures.iter().map(|one| width(&one[place])).max().unwrap_or(0);
-    let first = 4 + wide(0) + GAP + wide(1);
-    let second = first + GAP + wide(2);
-    for (row, [what, old, new]) in (top..).zip(figures) {
+/// Highlights the values that differ.
+pub(super) fn draw_result_table(canvas: &mut PictureCanvas<'_>, top: usize, results: &[ResultRow]) {
+    let column_width =
+        |index: usize| results.iter().map(|row| width(&row[index])).max().unwrap_or(0);
+    let first = 4 + column_width(0) + GAP + column_width(1);
+    let second = first + GAP + column_width(2);
+    for (row, [label, old, new]) in (top..).zip(results) {
         let tint = if row == top || old == new { Tint::Quiet } else { Tint::Loud };
-        canvas.put(4, row, what, Tint::Text);
-        canvas.right(first, row, old, tint);
-        canvas.right(second, row, new, tint);
+        canvas.draw_text(4, row, label, Tint::Text);
+        canvas.draw_right_aligned(first, row, old, tint);
+        canvas.draw_right_aligned(second, row, new, tint);
     }
 }

@@ -1,224 +1,256 @@
 //! Draws two branches on one time axis: a bar marks a workload that lacks some of its pods.
 
-use crate::dashboard::cells::styled_line::{cut, width, wrap};
-use crate::dashboard::cells::timeline_strip::{Track, place};
-use crate::dashboard::cells::{Hit, What};
+use crate::dashboard::cells::styled_line::{truncate, width, wrap};
+use crate::dashboard::cells::timeline_strip::{AxisRange, column_at};
+use crate::dashboard::cells::{Hit, HitTarget};
 use crate::dashboard::color_palette::Tint;
 use crate::dashboard::page_model::Text;
-use crate::dashboard::picture::{Futures, Gain, Gap, Side};
-use crate::dashboard::screen_model::Strip;
+use crate::dashboard::picture::{AvailabilityGap, BranchComparison, BranchOutcome, TimeDifference};
+use crate::dashboard::screen_model::TimelineStrip;
 use crate::kernel::{SimTime, Span};
 use crate::narration::number_format;
 use crate::texts::Key as _;
 use crate::texts::dashboard::views::cluster_picture::Label;
 use crate::texts::dashboard::views::compare::Fate as W;
 
-use super::branch_result_numbers::{figures, table};
-use super::canvas::Canvas;
+use super::branch_result_numbers::{draw_result_table, result_rows};
+use super::canvas::PictureCanvas;
 use super::time_axis;
 
-/// Workloads that are shown of each side, at most.
-const ROWS_MAX: usize = 4;
-/// The rows that one of them takes, at most.
-const STEP_MAX: usize = 4;
+/// The limit for each branch.
+const MAX_WORKLOADS: usize = 4;
+const MAX_ROWS_PER_WORKLOAD: usize = 4;
 
-/// What all rows share.
-struct Sheet {
-    strip: Strip,
-    track: Track,
+struct BranchLayout {
+    strip: TimelineStrip,
+    track: AxisRange,
     /// How many workloads are shown.
     rows: usize,
-    /// Requests were lost.
+    /// Whether any requests were lost.
     losses: bool,
-    /// The rows that each of them takes: the taller the screen, the more.
+    /// Rows per workload, which grows with the screen height.
     step: usize,
 }
 
-impl Sheet {
+impl BranchLayout {
     fn column(&self, at: SimTime) -> usize {
-        self.track.from + place(at, &self.strip, self.track)
+        self.track.from + column_at(at, &self.strip, self.track)
     }
 
     fn end(&self) -> usize {
         self.track.from + self.track.width
     }
 
-    /// The rows that a side takes.
-    fn side(&self) -> usize {
+    fn branch_height(&self) -> usize {
         let rows = self.rows + usize::from(self.losses);
         1 + rows * self.step
     }
 
-    /// How many rows a bar is high.
-    fn thick(&self) -> usize {
+    fn bar_height(&self) -> usize {
         self.step.saturating_sub(1).max(1)
     }
 }
 
-pub(super) fn futures(canvas: &mut Canvas<'_>, top: usize, it: &Futures) {
-    let (wide, high) = (canvas.width(), canvas.height());
-    let strip = Strip { now: it.now, known: it.known, end: it.end, marks: Vec::new() };
-    let from = if wide >= 100 { 24 } else { 17 };
+pub(super) fn draw_branch_comparison(
+    canvas: &mut PictureCanvas<'_>,
+    top: usize,
+    comparison: &BranchComparison,
+) {
+    let (total_width, height) = (canvas.width(), canvas.height());
+    let strip = TimelineStrip {
+        now: comparison.now,
+        known: comparison.known,
+        end: comparison.end,
+        marks: Vec::new(),
+    };
+    let from = if total_width >= 100 { 24 } else { 17 };
     let tail = width(&strip.end_words(canvas.lang)) + 3;
-    let track = Track { from, width: wide.saturating_sub(from + tail).max(8) };
-    let losses = it.sides.iter().any(|side| side.lost > 0);
-    let rows = it.sides[0].rows.len().min(ROWS_MAX);
-    let mut sheet = Sheet { strip, track, rows, losses, step: STEP_MAX };
-    let why = it.why.iter().flat_map(|text| wrap(&Text::plain(text.as_str()), wide - 4));
-    let why: Vec<Text> = why.collect();
-    // Besides the sides: what was gained, the axis with its names, the reasons.
-    let around = top + 3 + 1 + why.len();
-    let figures = figures(canvas.lang, it, rows);
-    // The figures need no thick bars beside them, but they do not take the air between the rows.
+    let track = AxisRange { from, width: total_width.saturating_sub(from + tail).max(8) };
+    let losses = comparison.sides.iter().any(|side| side.lost > 0);
+    let rows = comparison.sides[0].rows.len().min(MAX_WORKLOADS);
+    let mut layout = BranchLayout { strip, track, rows, losses, step: MAX_ROWS_PER_WORKLOAD };
+    let reasons =
+        comparison.why.iter().flat_map(|text| wrap(&Text::plain(text.as_str()), total_width - 4));
+    let reasons: Vec<Text> = reasons.collect();
+    // Rows for the time difference, the axis with its labels, and the reasons.
+    let around = top + 3 + 1 + reasons.len();
+    let figures = result_rows(canvas.lang, comparison, rows);
+    // To fit the result table, bars may get thinner but keep the gap between them.
     let below = |step: usize| if step > 2 { figures.len() + 1 } else { 0 };
-    while sheet.step > 1 && around + 2 * sheet.side() + below(sheet.step) >= high {
-        sheet.step -= 1;
+    while layout.step > 1 && around + 2 * layout.branch_height() + below(layout.step) >= height {
+        layout.step -= 1;
     }
-    while sheet.rows > 1 && around + 2 * sheet.side() > high {
-        sheet.rows -= 1;
+    while layout.rows > 1 && around + 2 * layout.branch_height() > height {
+        layout.rows -= 1;
     }
-    let second = top + sheet.side() + 1;
-    side(canvas, top, &sheet, &it.sides[0]);
-    if let Some(gain) = &it.gain {
-        gained(canvas, second - 1, &sheet, gain);
+    let second = top + layout.branch_height() + 1;
+    draw_branch(canvas, top, &layout, &comparison.sides[0]);
+    if let Some(gain) = &comparison.gain {
+        draw_time_difference(canvas, second - 1, &layout, gain);
     }
-    side(canvas, second, &sheet, &it.sides[1]);
-    let axis = (second + sheet.side()).min(high.saturating_sub(2));
-    time(canvas, axis, &sheet, it);
-    for (row, line) in (axis + 3..high).zip(&why) {
-        canvas.put(2, row, &line.letters(), Tint::Text);
+    draw_branch(canvas, second, &layout, &comparison.sides[1]);
+    let axis = (second + layout.branch_height()).min(height.saturating_sub(2));
+    draw_time_axis(canvas, axis, &layout, comparison);
+    for (row, line) in (axis + 3..height).zip(&reasons) {
+        canvas.draw_text(2, row, &line.letters(), Tint::Text);
     }
-    let free = axis + 3 + why.len() + 1;
-    if free + figures.len() <= high {
-        table(canvas, free, &figures);
+    let free = axis + 3 + reasons.len() + 1;
+    if free + figures.len() <= height {
+        draw_result_table(canvas, free, &figures);
     }
 }
 
-/// A branch: its name, then a row for each workload, and the requests that were lost.
-fn side(canvas: &mut Canvas<'_>, y: usize, sheet: &Sheet, side: &Side) {
-    let name = canvas.put(2, y, &cut(&side.name, sheet.track.from - 3), Tint::Loud);
+/// Draws the branch's name, a row for each workload, and its lost requests.
+fn draw_branch(
+    canvas: &mut PictureCanvas<'_>,
+    y: usize,
+    layout: &BranchLayout,
+    side: &BranchOutcome,
+) {
+    let name = canvas.draw_text(2, y, &truncate(&side.name, layout.track.from - 3), Tint::Loud);
     let note = format!(" · {}", side.note);
-    let fits = !side.note.is_empty() && name + width(&note) < sheet.track.from;
-    let name = if fits { canvas.put(name, y, &note, Tint::Quiet) } else { name };
-    let names = side.marks.iter().map(|(at, name)| (sheet.column(*at), name.as_str()));
-    labels(canvas, (name + 2, y), sheet.end(), names);
+    let fits = !side.note.is_empty() && name + width(&note) < layout.track.from;
+    let name = if fits { canvas.draw_text(name, y, &note, Tint::Quiet) } else { name };
+    let names = side.marks.iter().map(|(at, name)| (layout.column(*at), name.as_str()));
+    draw_mark_labels(canvas, (name + 2, y), layout.end(), names);
     let mut row = y + 1;
-    for one in side.rows.iter().take(sheet.rows) {
-        canvas.put(4, row, &cut(&one.name, sheet.track.from - 6), Tint::Text);
-        canvas.put(sheet.track.from, row, &"─".repeat(sheet.track.width), Tint::Rest);
-        let mut next = one.gaps.iter().skip(1).map(|gap| sheet.column(gap.from));
-        for gap in &one.gaps {
-            bar(canvas, row, sheet, (*gap, next.next().unwrap_or(sheet.end())));
+    for workload in side.rows.iter().take(layout.rows) {
+        canvas.draw_text(4, row, &truncate(&workload.name, layout.track.from - 6), Tint::Text);
+        canvas.draw_text(layout.track.from, row, &"─".repeat(layout.track.width), Tint::Rest);
+        let mut next = workload.gaps.iter().skip(1).map(|gap| layout.column(gap.from));
+        for gap in &workload.gaps {
+            draw_outage_bar(canvas, row, layout, (*gap, next.next().unwrap_or(layout.end())));
         }
-        row += sheet.step;
+        row += layout.step;
     }
-    if sheet.losses {
+    if layout.losses {
         let lost = number_format::count(canvas.lang, side.lost);
         let tint = if side.lost > 0 { Tint::Lost } else { Tint::Quiet };
         let text = Label::Lost.fill(canvas.lang, &[("count", lost)]);
-        canvas.put(4, row, &text, tint);
-        let columns = time_axis::columns(sheet.track, (&sheet.strip, &side.seconds));
-        let most = side.seconds.iter().map(|one| one.all()).max().unwrap_or(0);
+        canvas.draw_text(4, row, &text, tint);
+        let columns = time_axis::peaks_per_column(layout.track, (&layout.strip, &side.seconds));
+        let max = side.seconds.iter().map(|counts| counts.all()).max().unwrap_or(0);
         for (column, found) in columns.into_iter().enumerate() {
-            let lost = found.map_or(0, |one| one.lost);
+            let lost = found.map_or(0, |counts| counts.lost);
             if lost > 0 {
-                let sign = if lost * 4 > most { "█" } else { "▄" };
-                for row in row..row + if sign == "█" { sheet.thick() } else { 1 } {
-                    canvas.put(sheet.track.from + column, row, sign, Tint::Lost);
+                let sign = if lost * 4 > max { "█" } else { "▄" };
+                for row in row..row + if sign == "█" { layout.bar_height() } else { 1 } {
+                    canvas.draw_text(layout.track.from + column, row, sign, Tint::Lost);
                 }
             }
         }
     }
 }
 
-/// A stretch without all pods: high where none was left, low where some were.
-fn bar(canvas: &mut Canvas<'_>, y: usize, sheet: &Sheet, (gap, next): (Gap, usize)) {
-    let none = gap.works == 0;
-    let from = sheet.column(gap.from);
-    let to = gap.until.map_or(sheet.end(), |until| sheet.column(until)).max(from + 1);
-    let (sign, tint) = if none { ("█", Tint::Held) } else { ("▄", Tint::Lit) };
-    for row in y..y + if none { sheet.thick() } else { 1 } {
-        canvas.put(from, row, &sign.repeat(to - from), tint);
+/// The bar is full height if no pod was available, and half height if some were.
+fn draw_outage_bar(
+    canvas: &mut PictureCanvas<'_>,
+    y: usize,
+    layout: &BranchLayout,
+    (gap, next): (AvailabilityGap, usize),
+) {
+    let is_down = gap.works == 0;
+    let from = layout.column(gap.from);
+    let to = gap.until.map_or(layout.end(), |until| layout.column(until)).max(from + 1);
+    let (sign, tint) = if is_down { ("█", Tint::Held) } else { ("▄", Tint::Lit) };
+    for row in y..y + if is_down { layout.bar_height() } else { 1 } {
+        canvas.draw_text(from, row, &sign.repeat(to - from), tint);
     }
-    let word = if none {
+    let label = if is_down {
         format!(" {} ", W::NoPods.text(canvas.lang))
     } else {
         format!(" {}/{} ", gap.works, gap.wanted)
     };
-    if width(&word) + 2 <= to - from {
-        if none {
-            canvas.on(from + 1, y, &word, (Tint::OnHeld, Tint::Held));
+    if width(&label) + 2 <= to - from {
+        if is_down {
+            canvas.draw_on_background(from + 1, y, &label, (Tint::OnHeld, Tint::Held));
         } else {
-            canvas.put(from + 1, y, &word, Tint::Text);
+            canvas.draw_text(from + 1, y, &label, Tint::Text);
         }
     }
-    let long = gap.until.map(|until| format!(" {} ", short(canvas, until.since(gap.from))));
-    if let Some(long) = long.filter(|long| to + width(long) <= next) {
-        canvas.put(to, y, &long, if none { Tint::Wait } else { Tint::Quiet });
+    let duration =
+        gap.until.map(|until| format!(" {} ", format_seconds(canvas, until.since(gap.from))));
+    if let Some(duration) = duration.filter(|duration| to + width(duration) <= next) {
+        canvas.draw_text(to, y, &duration, if is_down { Tint::Wait } else { Tint::Quiet });
     }
 }
 
-/// A stretch in whole seconds, or shorter than that.
-fn short(canvas: &Canvas<'_>, span: Span) -> String {
+/// Rounds to whole seconds, unless the duration is under a second.
+fn format_seconds(canvas: &PictureCanvas<'_>, span: Span) -> String {
     match span.as_secs() {
         0 => number_format::span(canvas.lang, span),
         _ => format!("{} s", (span.as_nanos() + 500_000_000) / 1_000_000_000),
     }
 }
 
-/// From the moment at which something came in one branch to that in the other.
-fn gained(canvas: &mut Canvas<'_>, y: usize, sheet: &Sheet, gain: &Gain) {
-    let [old, new] = gain.moments.map(|at| sheet.column(at));
+/// Draws an arrow between the times of the same event in the two branches.
+fn draw_time_difference(
+    canvas: &mut PictureCanvas<'_>,
+    y: usize,
+    layout: &BranchLayout,
+    gain: &TimeDifference,
+) {
+    let [old, new] = gain.moments.map(|at| layout.column(at));
     let (from, to) = (old.min(new), old.max(new));
     let sooner = new < old;
     let tint = if sooner { Tint::Live } else { Tint::Wait };
     let line = "━".repeat(to.saturating_sub(from));
-    canvas.put(from, y, &line, tint);
-    canvas.put(from, y, if sooner { "◀" } else { "┣" }, tint);
-    canvas.put(to, y, if sooner { "┫" } else { "▶" }, tint);
+    canvas.draw_text(from, y, &line, tint);
+    canvas.draw_text(from, y, if sooner { "◀" } else { "┣" }, tint);
+    canvas.draw_text(to, y, if sooner { "┫" } else { "▶" }, tint);
     let text = format!(" {} ", gain.text);
     if width(&text) + 4 <= to - from {
-        canvas.centre((from + to) / 2, y, &text, tint);
-    } else if to + 1 + width(&text) <= sheet.end() {
-        canvas.put(to + 1, y, &text, tint);
+        canvas.draw_centered((from + to) / 2, y, &text, tint);
+    } else if to + 1 + width(&text) <= layout.end() {
+        canvas.draw_text(to + 1, y, &text, tint);
     } else {
-        canvas.right(from, y, &text, tint);
+        canvas.draw_right_aligned(from, y, &text, tint);
     }
 }
 
-/// One axis for both: what happened in both at the same moment, and where the reader stands.
-fn time(canvas: &mut Canvas<'_>, y: usize, sheet: &Sheet, it: &Futures) {
-    let known = place(it.known, &sheet.strip, sheet.track) + 1;
-    canvas.put(sheet.track.from, y, &"━".repeat(known.min(sheet.track.width)), Tint::Quiet);
-    for (at, _) in &it.marks {
-        canvas.put(sheet.column(*at), y, "◆", Tint::Text);
+/// Draws the shared axis with the cursor and the marks common to both branches.
+fn draw_time_axis(
+    canvas: &mut PictureCanvas<'_>,
+    y: usize,
+    layout: &BranchLayout,
+    comparison: &BranchComparison,
+) {
+    let simulated = column_at(comparison.known, &layout.strip, layout.track) + 1;
+    canvas.draw_text(
+        layout.track.from,
+        y,
+        &"━".repeat(simulated.min(layout.track.width)),
+        Tint::Quiet,
+    );
+    for (at, _) in &comparison.marks {
+        canvas.draw_text(layout.column(*at), y, "◆", Tint::Text);
     }
-    canvas.put(sheet.column(it.now), y, "◉", Tint::Loud);
-    canvas.put(sheet.end() + 1, y, &sheet.strip.end_words(canvas.lang), Tint::Quiet);
-    let names = it.marks.iter().map(|(at, name)| (sheet.column(*at), name.as_str()));
-    labels(canvas, (2, y + 1), sheet.end(), names);
+    canvas.draw_text(layout.column(comparison.now), y, "◉", Tint::Loud);
+    canvas.draw_text(layout.end() + 1, y, &layout.strip.end_words(canvas.lang), Tint::Quiet);
+    let names = comparison.marks.iter().map(|(at, name)| (layout.column(*at), name.as_str()));
+    draw_mark_labels(canvas, (2, y + 1), layout.end(), names);
     let number = |value: usize| u16::try_from(value).unwrap_or(0);
     let area = ratatui::layout::Rect {
-        x: canvas.area.x + number(sheet.track.from),
+        x: canvas.area.x + number(layout.track.from),
         y: canvas.area.y + number(y),
-        width: number(sheet.track.width),
+        width: number(layout.track.width),
         height: 1,
     };
-    canvas.hits.push(Hit { area, what: What::Strip });
+    canvas.hits.push(Hit { area, what: HitTarget::Strip });
 }
 
-/// Names at their moments; one that has no room is left out.
-fn labels<'n>(
-    canvas: &mut Canvas<'_>,
+/// Omits labels that don't fit.
+fn draw_mark_labels<'n>(
+    canvas: &mut PictureCanvas<'_>,
     (mut free, y): (usize, usize),
     end: usize,
     names: impl Iterator<Item = (usize, &'n str)>,
 ) {
     for (column, name) in names {
-        // At the right end there is room to the left.
+        // Near the right edge, shift the label left.
         let start = column.min(end.saturating_sub(width(name)));
         if start >= free {
-            free = canvas.put(start, y, name, Tint::Quiet) + 2;
+            free = canvas.draw_text(start, y, name, Tint::Quiet) + 2;
         }
     }
 }

@@ -1,71 +1,69 @@
-//! The canvas of a picture: a grid of characters, each with a meaning and a background.
+//! The canvas of a picture: a grid of characters, each with a semantic colour and a background.
 
 use ratatui::buffer::Buffer;
 use ratatui::layout::Rect;
 use ratatui::style::{Modifier, Style};
 
 use crate::dashboard::cells::styled_line::width;
-use crate::dashboard::cells::{Hit, What};
-use crate::dashboard::color_palette::{Inks, Tint};
+use crate::dashboard::cells::{Hit, HitTarget};
+use crate::dashboard::color_palette::{Palette, Tint};
 use crate::dashboard::page_model::Target;
-use crate::dashboard::screen_model::{Focus, Motion};
-use crate::dashboard::selectable_lines::Stop;
+use crate::dashboard::screen_model::{AnimationState, Focus};
+use crate::dashboard::selectable_lines::LineSelection;
 use crate::texts::Lang;
 
 /// A part of the screen that is drawn on cell by cell.
-pub(in crate::dashboard::cells) struct Canvas<'a> {
+pub(in crate::dashboard::cells) struct PictureCanvas<'a> {
     pub(in crate::dashboard::cells) buffer: &'a mut Buffer,
     pub(in crate::dashboard::cells) area: Rect,
-    /// None where there are no colours: frames and weight do their work.
-    pub(in crate::dashboard::cells) inks: Option<&'a Inks>,
+    /// `None` without colours, in which case borders and bold text are used instead.
+    pub(in crate::dashboard::cells) palette: Option<&'a Palette>,
     pub(in crate::dashboard::cells) ascii: bool,
     pub(in crate::dashboard::cells) lang: Lang,
-    /// It is looked at from afar.
+    /// Whether to draw large, for a projector.
     pub(in crate::dashboard::cells) large: bool,
-    /// What the reader stands on, once there was a move.
-    pub(in crate::dashboard::cells) chosen: Option<&'a Stop>,
-    pub(in crate::dashboard::cells) motion: &'a Motion,
+    /// `None` until the user moves the selection.
+    pub(in crate::dashboard::cells) selected: Option<&'a LineSelection>,
+    pub(in crate::dashboard::cells) motion: &'a AnimationState,
     pub(in crate::dashboard::cells) hits: &'a mut Vec<Hit>,
 }
 
-impl Canvas<'_> {
+impl PictureCanvas<'_> {
     pub(super) fn width(&self) -> usize {
         usize::from(self.area.width)
     }
 
-    /// Whether grounds tell too little: machines get frames.
+    /// Whether machines need borders because background colours are not distinct enough.
     pub(super) fn needs_frames(&self) -> bool {
-        self.inks.is_none_or(|inks| inks.frames)
+        self.palette.is_none_or(|palette| palette.frames)
     }
 
     pub(super) fn height(&self) -> usize {
         usize::from(self.area.height)
     }
 
-    /// Letters on whatever ground is there; gives the column behind them.
-    pub(super) fn put(&mut self, x: usize, y: usize, text: &str, tint: Tint) -> usize {
+    /// Keeps the existing background. Returns the column after the text.
+    pub(super) fn draw_text(&mut self, x: usize, y: usize, text: &str, tint: Tint) -> usize {
         self.write((x, y), text, tint, None)
     }
 
-    /// Letters on a ground of their own.
-    pub(super) fn on(
+    pub(super) fn draw_on_background(
         &mut self,
         x: usize,
         y: usize,
         text: &str,
-        (tint, ground): (Tint, Tint),
+        (tint, background): (Tint, Tint),
     ) -> usize {
-        self.write((x, y), text, tint, Some(ground))
+        self.write((x, y), text, tint, Some(background))
     }
 
-    /// Letters that end before a column.
-    pub(super) fn right(&mut self, x: usize, y: usize, text: &str, tint: Tint) {
-        self.put(x.saturating_sub(width(text)), y, text, tint);
+    /// The text ends just before column `x`.
+    pub(super) fn draw_right_aligned(&mut self, x: usize, y: usize, text: &str, tint: Tint) {
+        self.draw_text(x.saturating_sub(width(text)), y, text, tint);
     }
 
-    /// Letters around a column.
-    pub(super) fn centre(&mut self, x: usize, y: usize, text: &str, tint: Tint) {
-        self.put(x.saturating_sub(width(text) / 2), y, text, tint);
+    pub(super) fn draw_centered(&mut self, x: usize, y: usize, text: &str, tint: Tint) {
+        self.draw_text(x.saturating_sub(width(text) / 2), y, text, tint);
     }
 
     fn write(
@@ -73,115 +71,125 @@ impl Canvas<'_> {
         (x, y): (usize, usize),
         text: &str,
         tint: Tint,
-        ground: Option<Tint>,
+        background: Option<Tint>,
     ) -> usize {
-        // A block is all ink: turned round it would be a hole.
-        let is_block = |letter: char| matches!(letter, ' ' | '▚' | '▞' | '\u{2580}'..='\u{2588}');
-        let solid = self.inks.is_none() && ground.is_none() && text.chars().all(is_block);
-        let style = self.style(if solid { Tint::Loud } else { tint }, ground);
+        // Don't reverse block characters, which would make them invisible.
+        let is_block = |ch: char| matches!(ch, ' ' | '▚' | '▞' | '\u{2580}'..='\u{2588}');
+        let solid = self.palette.is_none() && background.is_none() && text.chars().all(is_block);
+        let style = self.style(if solid { Tint::Loud } else { tint }, background);
         if x >= self.width() || y >= self.height() {
             return x + width(text);
         }
-        let shown: String = match self.ascii {
-            true => text.chars().map(plain).collect(),
+        let display: String = match self.ascii {
+            true => text.chars().map(to_ascii_symbol).collect(),
             false => text.to_owned(),
         };
         let (column, row) = (u16::try_from(x).unwrap_or(0), u16::try_from(y).unwrap_or(0));
-        let room = self.width() - x;
+        let available_width = self.width() - x;
         let at = (self.area.x + column, self.area.y + row);
-        self.buffer.set_stringn(at.0, at.1, &shown, room, style);
+        self.buffer.set_stringn(at.0, at.1, &display, available_width, style);
         x + width(text)
     }
 
-    /// What a meaning looks like. Without colours, what is lost is reversed, what waits is bold.
-    fn style(&self, tint: Tint, ground: Option<Tint>) -> Style {
+    /// Without colours, losses are shown in reverse video and warnings in bold.
+    fn style(&self, tint: Tint, background: Option<Tint>) -> Style {
         let strong = matches!(tint, Tint::Loud | Tint::Wait | Tint::Lost | Tint::OnHeld);
         let bold = if strong { Modifier::BOLD } else { Modifier::empty() };
-        let Some(inks) = self.inks else {
-            let turned = tint == Tint::Lost || matches!(ground, Some(Tint::Held | Tint::Lost));
-            let turned = if turned { Modifier::REVERSED } else { Modifier::empty() };
+        let Some(palette) = self.palette else {
+            let reversed =
+                tint == Tint::Lost || matches!(background, Some(Tint::Held | Tint::Lost));
+            let reversed = if reversed { Modifier::REVERSED } else { Modifier::empty() };
             let dim = if tint == Tint::Rest { Modifier::DIM } else { Modifier::empty() };
-            let none = Modifier::BOLD | Modifier::REVERSED | Modifier::DIM | Modifier::UNDERLINED;
-            return Style::new().remove_modifier(none).add_modifier(bold | turned | dim);
+            let reset = Modifier::BOLD | Modifier::REVERSED | Modifier::DIM | Modifier::UNDERLINED;
+            return Style::new().remove_modifier(reset).add_modifier(bold | reversed | dim);
         };
-        let none = Modifier::BOLD | Modifier::REVERSED | Modifier::UNDERLINED;
-        let style = Style::new().fg(inks.colour(tint)).remove_modifier(none).add_modifier(bold);
-        ground.map_or(style, |ground| style.bg(inks.colour(ground)))
+        let reset = Modifier::BOLD | Modifier::REVERSED | Modifier::UNDERLINED;
+        let style = Style::new().fg(palette.colour(tint)).remove_modifier(reset).add_modifier(bold);
+        background.map_or(style, |background| style.bg(palette.colour(background)))
     }
 
-    /// A ground without letters.
+    /// Fills a rectangle with a background colour.
     pub(super) fn fill(
         &mut self,
         (x, y): (usize, usize),
-        (wide, high): (usize, usize),
-        ground: Tint,
+        (width, height): (usize, usize),
+        background: Tint,
     ) {
-        let blank = " ".repeat(wide);
-        (y..y + high).for_each(|row| {
-            self.on(x, row, &blank, (Tint::Text, ground));
+        let blank = " ".repeat(width);
+        (y..y + height).for_each(|row| {
+            self.draw_on_background(x, row, &blank, (Tint::Text, background));
         });
     }
 
-    /// A frame; a broken one has gaps.
-    pub(super) fn frame(
+    pub(super) fn draw_border(
         &mut self,
         (x, y): (usize, usize),
-        (wide, high): (usize, usize),
+        (width, height): (usize, usize),
         tint: Tint,
-        broken: bool,
+        dashed: bool,
     ) {
-        let (line, side) = if broken { ("╌", "╎") } else { ("─", "│") };
-        let middle = line.repeat(wide.saturating_sub(2));
-        for row in y + 1..(y + high).saturating_sub(1) {
-            self.put(x, row, side, tint);
-            self.put(x + wide - 1, row, side, tint);
+        let (line, side) = if dashed { ("╌", "╎") } else { ("─", "│") };
+        let middle = line.repeat(width.saturating_sub(2));
+        for row in y + 1..(y + height).saturating_sub(1) {
+            self.draw_text(x, row, side, tint);
+            self.draw_text(x + width - 1, row, side, tint);
         }
-        self.put(x, y, &format!("╭{middle}╮"), tint);
-        self.put(x, y + high - 1, &format!("╰{middle}╯"), tint);
+        self.draw_text(x, y, &format!("╭{middle}╮"), tint);
+        self.draw_text(x, y + height - 1, &format!("╰{middle}╯"), tint);
     }
 
-    /// A way that is closed, with its reason.
-    pub(super) fn barrier(&mut self, (x, y): (usize, usize), wide: usize, sign: &str, word: &str) {
-        let long = format!(" {sign} {word} ");
-        let text = if width(&long) <= wide { long } else { format!(" {sign} ") };
-        let left = wide.saturating_sub(width(&text)) / 2;
-        let right = wide.saturating_sub(width(&text) + left);
-        let line = format!("{}{text}{}", " ".repeat(left), " ".repeat(right));
-        self.on(x, y, &line, (Tint::OnHeld, Tint::Held));
-        if self.inks.is_none() {
-            self.on(x, y, &"═".repeat(left), (Tint::OnHeld, Tint::Held));
-            self.on(x + wide - right, y, &"═".repeat(right), (Tint::OnHeld, Tint::Held));
-        }
-    }
-
-    /// These cells stand for something; they are turned round where the reader stands on it.
-    pub(super) fn stands_for(
+    /// Draws a bar across a blocked connection, labelled with the reason.
+    pub(super) fn draw_barrier(
         &mut self,
         (x, y): (usize, usize),
-        (wide, high): (usize, usize),
+        length: usize,
+        sign: &str,
+        label: &str,
+    ) {
+        let full = format!(" {sign} {label} ");
+        let text = if width(&full) <= length { full } else { format!(" {sign} ") };
+        let left = length.saturating_sub(width(&text)) / 2;
+        let right = length.saturating_sub(width(&text) + left);
+        let line = format!("{}{text}{}", " ".repeat(left), " ".repeat(right));
+        self.draw_on_background(x, y, &line, (Tint::OnHeld, Tint::Held));
+        if self.palette.is_none() {
+            self.draw_on_background(x, y, &"═".repeat(left), (Tint::OnHeld, Tint::Held));
+            self.draw_on_background(
+                x + length - right,
+                y,
+                &"═".repeat(right),
+                (Tint::OnHeld, Tint::Held),
+            );
+        }
+    }
+
+    /// Makes a rectangle selectable, and highlights it if it is selected.
+    pub(super) fn add_target(
+        &mut self,
+        (x, y): (usize, usize),
+        (width, height): (usize, usize),
         target: &Target,
     ) {
         let number = |value: usize| u16::try_from(value).unwrap_or(u16::MAX);
         let area = Rect {
             x: self.area.x.saturating_add(number(x)),
             y: self.area.y.saturating_add(number(y)),
-            width: number(wide),
-            height: number(high),
+            width: number(width),
+            height: number(height),
         };
         let area = area.intersection(self.area);
-        let stop = Stop::On(target.clone());
-        if self.chosen == Some(&stop) {
+        let stop = LineSelection::On(target.clone());
+        if self.selected == Some(&stop) {
             let first = Rect { height: area.height.min(1), ..area };
             self.buffer.set_style(first, Modifier::REVERSED);
         }
-        self.hits.push(Hit { area, what: What::Stop(Focus::Main, stop) });
+        self.hits.push(Hit { area, what: HitTarget::Stop(Focus::Main, stop) });
     }
 }
 
-/// The signs of the picture in letters of ASCII; other letters are rewritten with the rest of the
-/// screen.
-fn plain(letter: char) -> char {
-    match letter {
+/// Maps diagram symbols to ASCII. Other characters are converted with the rest of the screen.
+fn to_ascii_symbol(ch: char) -> char {
+    match ch {
         '●' | '○' => 'o',
         '◐' => '%',
         '◌' | '□' | '·' | '░' => '.',
@@ -202,6 +210,6 @@ fn plain(letter: char) -> char {
         '❚' => '|',
         '\u{2801}'..='\u{28ff}' => ':',
         '\u{2800}' => ' ',
-        letter => letter,
+        ch => ch,
     }
 }

@@ -1,184 +1,236 @@
 //! Lays out a chart: its plots above one time axis, the cursor, and the autoscaler's formula.
 
-use crate::dashboard::cells::styled_line::{cut, width};
+use crate::dashboard::cells::styled_line::{truncate, width};
 use crate::dashboard::color_palette::Tint;
-use crate::dashboard::picture::{Chart, Formula, Plot, Subject, Term};
-use crate::dashboard::screen_model::Strip;
+use crate::dashboard::picture::{Formula, FormulaTerm, MetricsChart, Plot, PlotKind};
+use crate::dashboard::screen_model::TimelineStrip;
 use crate::texts::Key as _;
 use crate::texts::dashboard::views::chart::ChartWords as W;
 
-use super::canvas::Canvas;
+use super::canvas::PictureCanvas;
 use super::chart_plot::{self, TimeScale};
-use super::view_frame::Frame;
+use super::view_frame::PictureBounds;
 
-/// The columns before the value axis: for its labels.
+/// The width reserved for the labels of the value axis.
 const GUTTER: usize = 14;
-/// The fewest rows of a plot, without its title.
-const PLOT_LEAST: usize = 2;
-/// The most rows for each unit of a plot's weight.
-const PLOT_MOST: usize = 4;
-/// From so many rows on, blank rows and the names of bookmarks are affordable.
-const ROOMY: usize = 27;
+/// Excludes the title.
+const MIN_PLOT_ROWS: usize = 2;
+const MAX_ROWS_PER_WEIGHT: usize = 4;
+/// The minimum height for spacing rows and bookmark names.
+const TALL_LAYOUT_ROWS: usize = 27;
 
-/// Draws a chart into the rows of a frame.
-pub(super) fn chart(canvas: &mut Canvas<'_>, frame: Frame, chart: &Chart, strip: Option<&Strip>) {
-    let roomy = frame.bottom.saturating_sub(frame.top) >= ROOMY;
-    let mut y = frame.top + usize::from(roomy);
-    let formula_rows = if chart.formula.is_none() { 0 } else { 2 + usize::from(roomy) };
-    let axis_rows = 2 + usize::from(roomy);
+pub(super) fn draw_chart(
+    canvas: &mut PictureCanvas<'_>,
+    frame: PictureBounds,
+    chart: &MetricsChart,
+    strip: Option<&TimelineStrip>,
+) {
+    let is_tall = frame.bottom.saturating_sub(frame.top) >= TALL_LAYOUT_ROWS;
+    let mut y = frame.top + usize::from(is_tall);
+    let formula_rows = if chart.formula.is_none() { 0 } else { 2 + usize::from(is_tall) };
+    let axis_rows = 2 + usize::from(is_tall);
     let columns = canvas.width().saturating_sub(GUTTER + 4).max(1);
     let scale = TimeScale { left: GUTTER + 1, columns, now: chart.now, end: chart.end };
-    let room = frame.bottom.saturating_sub(y + axis_rows + formula_rows);
-    let plots = heights(chart, room, roomy);
+    let available_rows = frame.bottom.saturating_sub(y + axis_rows + formula_rows);
+    let plots = plot_heights(chart, available_rows, is_tall);
     if plots.is_empty() {
-        canvas.put(GUTTER + 1, y + 1, W::Nothing.text(canvas.lang), Tint::Quiet);
+        canvas.draw_text(GUTTER + 1, y + 1, W::Nothing.text(canvas.lang), Tint::Quiet);
         y += 3;
     }
     let scales = chart.formula.is_some();
-    for (place, (plot, rows)) in plots.into_iter().enumerate() {
-        y += usize::from(roomy && place > 0);
-        let end = chart_plot::title(canvas, (scale.left, y), plot);
-        if plot.subject == Subject::Pods {
-            new_pod(canvas, (end, y), chart);
+    for (index, (plot, rows)) in plots.into_iter().enumerate() {
+        y += usize::from(is_tall && index > 0);
+        let end = chart_plot::draw_title(canvas, (scale.left, y), plot);
+        if plot.subject == PlotKind::Pods {
+            draw_new_pod_label(canvas, (end, y), chart);
         }
         y += 1;
-        // The scalings take the first row of their plot.
-        let marks = usize::from(scales && plot.subject == Subject::Pods && rows > PLOT_LEAST);
+        // The scaling events use the first row of their plot.
+        let marks = usize::from(scales && plot.subject == PlotKind::Pods && rows > MIN_PLOT_ROWS);
         if marks > 0 {
-            chart_plot::scalings(canvas, y, plot, scale);
+            chart_plot::draw_scaling_events(canvas, y, plot, scale);
         }
-        chart_plot::plot(canvas, (y + marks, rows - marks), plot, scale);
+        chart_plot::draw_plot(canvas, (y + marks, rows - marks), plot, scale);
         for row in y..y + rows {
-            canvas.put(scale.cursor(), row, "│", Tint::Text);
+            canvas.draw_text(scale.cursor(), row, "│", Tint::Text);
         }
         y += rows;
     }
-    time_axis(canvas, y, chart, scale);
+    draw_time_axis(canvas, y, chart, scale);
     if let Some(strip) = strip {
-        bookmarks(canvas, (y, roomy), strip, scale);
+        draw_bookmarks(canvas, (y, is_tall), strip, scale);
     }
-    if let Some(own) = &chart.formula {
-        formula(canvas, (frame.bottom.saturating_sub(formula_rows), roomy), chart, own);
+    if let Some(calculation) = &chart.formula {
+        draw_formula(
+            canvas,
+            (frame.bottom.saturating_sub(formula_rows), is_tall),
+            chart,
+            calculation,
+        );
     }
 }
 
-/// The plots that fit into so many rows, each with its height.
-fn heights(chart: &Chart, room: usize, roomy: bool) -> Vec<(&Plot, usize)> {
-    // An autoscaler's plots explain each other; of unrelated ones, fewer and taller read better.
-    let least = PLOT_LEAST + usize::from(chart.formula.is_none());
-    let around = |count: usize| count + if roomy { count.saturating_sub(1) } else { 0 };
-    let mut shown: Vec<(&Plot, usize)> = chart.plots.iter().map(|plot| (plot, least)).collect();
-    while around(shown.len()) + shown.len() * least > room {
-        let last = shown.iter().enumerate().max_by_key(|(_, (plot, _))| plot.rank);
-        let Some((place, _)) = last else { break };
-        shown.remove(place);
+/// Returns the plots that fit, each with its height.
+fn plot_heights(chart: &MetricsChart, available_rows: usize, is_tall: bool) -> Vec<(&Plot, usize)> {
+    // An autoscaler's plots belong together. Unrelated plots are easier to read if fewer and taller.
+    let min = MIN_PLOT_ROWS + usize::from(chart.formula.is_none());
+    let overhead = |count: usize| count + if is_tall { count.saturating_sub(1) } else { 0 };
+    let mut visible: Vec<(&Plot, usize)> = chart.plots.iter().map(|plot| (plot, min)).collect();
+    while overhead(visible.len()) + visible.len() * min > available_rows {
+        let last = visible.iter().enumerate().max_by_key(|(_, (plot, _))| plot.rank);
+        let Some((index, _)) = last else { break };
+        visible.remove(index);
     }
     let weight = |plot: &Plot| match plot.subject {
-        Subject::Usage => 4,
-        Subject::Pods if plot.rule.is_some() || !plot.scalings.is_empty() => 5,
-        Subject::Requests | Subject::Losses | Subject::Pods => 3,
+        PlotKind::Usage => 4,
+        PlotKind::Pods if plot.rule.is_some() || !plot.scalings.is_empty() => 5,
+        PlotKind::Requests | PlotKind::Losses | PlotKind::Pods => 3,
     };
-    for _ in around(shown.len()) + shown.len() * least..room {
-        let growing = shown.iter_mut().filter(|(plot, rows)| *rows < weight(plot) * PLOT_MOST);
+    for _ in overhead(visible.len()) + visible.len() * min..available_rows {
+        let growing =
+            visible.iter_mut().filter(|(plot, rows)| *rows < weight(plot) * MAX_ROWS_PER_WEIGHT);
         if let Some((_, rows)) = growing.min_by_key(|(plot, rows)| (*rows + 1) * 60 / weight(plot))
         {
             *rows += 1;
         }
     }
-    shown
+    visible
 }
 
-/// The pod that "why?" asks about, at the end of a title's row.
-fn new_pod(canvas: &mut Canvas<'_>, (after, y): (usize, usize), chart: &Chart) {
+/// Names the pod that "why?" would explain, at the right of the title row.
+fn draw_new_pod_label(
+    canvas: &mut PictureCanvas<'_>,
+    (after, y): (usize, usize),
+    chart: &MetricsChart,
+) {
     let Some((pod, name)) = &chart.new_pod else { return };
     let short = format!("…{}", name.rsplit('-').next().unwrap_or(name));
-    let room = canvas.width().saturating_sub(after + 4);
+    let available_width = canvas.width().saturating_sub(after + 4);
     let texts = [name, &short].map(|name| W::NewPod.fill(canvas.lang, &[("name", name)]));
-    if let Some(text) = texts.iter().find(|text| width(text) <= room) {
+    if let Some(text) = texts.iter().find(|text| width(text) <= available_width) {
         let x = canvas.width().saturating_sub(width(text) + 2);
-        canvas.put(x, y, text, Tint::Quiet);
-        canvas.stands_for((x, y), (width(text), 1), pod);
+        canvas.draw_text(x, y, text, Tint::Quiet);
+        canvas.add_target((x, y), (width(text), 1), pod);
     }
 }
 
 /// The axis, and its labels in the row below.
-fn time_axis(canvas: &mut Canvas<'_>, y: usize, chart: &Chart, scale: TimeScale) {
-    canvas.put(GUTTER, y, &format!("└{}", "─".repeat(scale.columns + 1)), Tint::Quiet);
-    canvas.right(GUTTER - 3, y + 1, W::Time.text(canvas.lang), Tint::Quiet);
+fn draw_time_axis(
+    canvas: &mut PictureCanvas<'_>,
+    y: usize,
+    chart: &MetricsChart,
+    scale: TimeScale,
+) {
+    canvas.draw_text(GUTTER, y, &format!("└{}", "─".repeat(scale.columns + 1)), Tint::Quiet);
+    canvas.draw_right_aligned(GUTTER - 3, y + 1, W::Time.text(canvas.lang), Tint::Quiet);
     for (at, label) in chart.ticks(scale.columns as u64 / 9, canvas.lang) {
-        let x = scale.edge(at);
+        let x = scale.screen_column(at);
         if x > GUTTER {
-            canvas.put(x, y, if canvas.ascii { "+" } else { "┬" }, Tint::Quiet);
+            canvas.draw_text(x, y, if canvas.ascii { "+" } else { "┬" }, Tint::Quiet);
         }
         let start = x.saturating_sub(width(&label) / 2);
         let start = start.min(canvas.width().saturating_sub(width(&label) + 1));
-        canvas.put(start, y + 1, &label, Tint::Quiet);
+        canvas.draw_text(start, y + 1, &label, Tint::Quiet);
     }
-    canvas.put(scale.cursor(), y, "◉", Tint::Loud);
+    canvas.draw_text(scale.cursor(), y, "◉", Tint::Loud);
 }
 
-/// The bookmarks that were passed; those ahead would answer before anybody asked.
-fn bookmarks(canvas: &mut Canvas<'_>, (y, named): (usize, bool), strip: &Strip, scale: TimeScale) {
+/// Draws only past bookmarks, because future ones would reveal the answer to a prediction.
+fn draw_bookmarks(
+    canvas: &mut PictureCanvas<'_>,
+    (y, named): (usize, bool),
+    strip: &TimelineStrip,
+    scale: TimeScale,
+) {
     let mut free = 0;
     for mark in strip.marks.iter().filter(|mark| mark.at <= scale.now) {
-        let x = scale.edge(mark.at).max(scale.left);
+        let x = scale.screen_column(mark.at).max(scale.left);
         if x < scale.cursor() {
-            canvas.put(x, y, "◆", Tint::Text);
+            canvas.draw_text(x, y, "◆", Tint::Text);
         }
         if named && x >= free && x + width(&mark.name) + 2 < canvas.width() {
-            free = canvas.put(x, y + 2, &format!("◆ {}", mark.name), Tint::Quiet) + 1;
+            free = canvas.draw_text(x, y + 2, &format!("◆ {}", mark.name), Tint::Quiet) + 1;
         }
     }
 }
 
-/// The calculation and its outcome on a band, with the autoscalers to choose from.
-fn formula(canvas: &mut Canvas<'_>, (y, roomy): (usize, bool), chart: &Chart, formula: &Formula) {
-    let wide = canvas.width().saturating_sub(4);
-    canvas.fill((2, y), (wide, 2 + usize::from(roomy)), Tint::Band);
+/// Draws the formula, its outcome and the autoscaler selector.
+fn draw_formula(
+    canvas: &mut PictureCanvas<'_>,
+    (y, is_tall): (usize, bool),
+    chart: &MetricsChart,
+    formula: &Formula,
+) {
+    let band_width = canvas.width().saturating_sub(4);
+    canvas.fill((2, y), (band_width, 2 + usize::from(is_tall)), Tint::Band);
     let terms: usize = formula.terms.iter().map(|(_, text)| width(text)).sum();
-    let left =
-        if roomy && GUTTER + terms.max(width(&formula.outcome)) < wide { GUTTER + 1 } else { 3 };
-    let row = y + usize::from(roomy);
+    let left = if is_tall && GUTTER + terms.max(width(&formula.outcome)) < band_width {
+        GUTTER + 1
+    } else {
+        3
+    };
+    let row = y + usize::from(is_tall);
     let mut x = left;
     for (term, text) in &formula.terms {
         let tint = match term {
-            Term::Sign => Tint::Quiet,
-            Term::Replicas | Term::Usage => Tint::Live,
-            Term::Excess => Tint::Wait,
-            Term::Target => Tint::Text,
-            Term::Result => Tint::Loud,
+            FormulaTerm::Sign => Tint::Quiet,
+            FormulaTerm::Replicas | FormulaTerm::Usage => Tint::Live,
+            FormulaTerm::Excess => Tint::Wait,
+            FormulaTerm::Target => Tint::Text,
+            FormulaTerm::Result => Tint::Loud,
         };
-        x = canvas.put(x, row, text, tint);
+        x = canvas.draw_text(x, row, text, tint);
     }
-    let outcome = cut(&formula.outcome, canvas.width().saturating_sub(left + 2));
-    canvas.put(left, row + 1, &outcome, Tint::Text);
-    if roomy {
-        x = canvas.put(left, y, W::Calculation.text(canvas.lang), Tint::Quiet);
+    let outcome = truncate(&formula.outcome, canvas.width().saturating_sub(left + 2));
+    canvas.draw_text(left, row + 1, &outcome, Tint::Text);
+    if is_tall {
+        x = canvas.draw_text(left, y, W::Calculation.text(canvas.lang), Tint::Quiet);
     }
-    choices(canvas, (x + 2, y), chart);
+    draw_autoscaler_selector(canvas, (x + 2, y), chart);
 }
 
-/// All autoscalers by name; where they do not fit, the shown one and its number.
-fn choices(canvas: &mut Canvas<'_>, (after, y): (usize, usize), chart: &Chart) {
+/// Lists all autoscalers, or only the current one and its position if they don't fit.
+fn draw_autoscaler_selector(
+    canvas: &mut PictureCanvas<'_>,
+    (after, y): (usize, usize),
+    chart: &MetricsChart,
+) {
     let keys = if chart.choices.len() > 1 { "↑↓" } else { "HPA" };
-    let room = canvas.width().saturating_sub(after + 3 + width(keys));
-    let all: usize = chart.choices.iter().map(|own| width(&own.name) + 2).sum();
-    let listed = chart.choices.iter().zip(1..).filter(|(own, _)| all <= room || own.shown);
-    let named = listed.map(|(own, number)| match (all <= room, own.shown) {
-        (true, true) => (own, format!("[{}]", own.name)),
-        (true, false) => (own, format!(" {} ", own.name)),
-        (false, _) => (own, cut(&format!(" {number}/{} {}", chart.choices.len(), own.name), room)),
-    });
+    let available_width = canvas.width().saturating_sub(after + 3 + width(keys));
+    let total_width: usize = chart.choices.iter().map(|choice| width(&choice.name) + 2).sum();
+    let listed = chart
+        .choices
+        .iter()
+        .zip(1..)
+        .filter(|(choice, _)| total_width <= available_width || choice.shown);
+    let named =
+        listed.map(|(choice, number)| match (total_width <= available_width, choice.shown) {
+            (true, true) => (choice, format!("[{}]", choice.name)),
+            (true, false) => (choice, format!(" {} ", choice.name)),
+            (false, _) => (
+                choice,
+                truncate(
+                    &format!(" {number}/{} {}", chart.choices.len(), choice.name),
+                    available_width,
+                ),
+            ),
+        });
     let named: Vec<_> = named.collect();
-    let long: usize = named.iter().map(|(_, text)| width(text)).sum();
-    if room < 5 {
+    let list_width: usize = named.iter().map(|(_, text)| width(text)).sum();
+    if available_width < 5 {
         return;
     }
-    let mut x = canvas.width().saturating_sub(long + 3);
-    canvas.right(x.saturating_sub(usize::from(all <= room)), y, keys, Tint::Quiet);
-    for (own, text) in named {
-        let end = canvas.put(x, y, &text, if own.shown { Tint::Text } else { Tint::Quiet });
-        canvas.stands_for((x, y), (end - x, 1), &own.target);
+    let mut x = canvas.width().saturating_sub(list_width + 3);
+    canvas.draw_right_aligned(
+        x.saturating_sub(usize::from(total_width <= available_width)),
+        y,
+        keys,
+        Tint::Quiet,
+    );
+    for (choice, text) in named {
+        let end =
+            canvas.draw_text(x, y, &text, if choice.shown { Tint::Text } else { Tint::Quiet });
+        canvas.add_target((x, y), (end - x, 1), &choice.target);
         x = end;
     }
 }

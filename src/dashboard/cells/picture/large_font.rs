@@ -1,15 +1,15 @@
 //! A large font of three by five half cells, for words that must be legible in a lecture hall.
 
 use crate::dashboard::color_palette::Tint;
-use crate::dashboard::picture::{Belief, Fault, Node, PodLook};
+use crate::dashboard::picture::{MachineFault, NodeView, PodDisplayState, ReportedStatus};
 use crate::texts::Key as _;
 use crate::texts::dashboard::views::cluster_picture::Large;
 
-use super::canvas::Canvas;
-use super::machine_with_pods::Place;
+use super::canvas::PictureCanvas;
+use super::machine_with_pods::CellRect;
 
-/// The letters that the words are made of: five rows of three dots, from the top.
-const LETTERS: &[(char, [u8; 5])] = &[
+/// Each glyph is five rows of three pixels, top to bottom.
+const GLYPHS: &[(char, [u8; 5])] = &[
     ('A', [0b010, 0b101, 0b111, 0b101, 0b101]),
     ('B', [0b110, 0b101, 0b110, 0b101, 0b110]),
     ('C', [0b011, 0b100, 0b100, 0b100, 0b011]),
@@ -34,11 +34,11 @@ const LETTERS: &[(char, [u8; 5])] = &[
     ('Ü', [0b101, 0b000, 0b101, 0b101, 0b111]),
 ];
 
-/// The three rows of a word; none when a letter is missing.
-fn rows(word: &str) -> Option<[String; 3]> {
+/// Returns `None` if a character has no glyph.
+fn render_word(word: &str) -> Option<[String; 3]> {
     let mut rows = [String::new(), String::new(), String::new()];
-    for letter in word.chars() {
-        let (_, dots) = LETTERS.iter().find(|(known, _)| *known == letter)?;
+    for ch in word.chars() {
+        let (_, dots) = GLYPHS.iter().find(|(glyph, _)| *glyph == ch)?;
         for (row, out) in rows.iter_mut().enumerate() {
             let (upper, lower) = (dots[row * 2], dots.get(row * 2 + 1).copied().unwrap_or(0));
             for column in [4, 2, 1] {
@@ -55,48 +55,63 @@ fn rows(word: &str) -> Option<[String; 3]> {
     Some(rows)
 }
 
-/// How a machine is, in one large word, and a sign for each of its pods.
-pub(super) fn state(canvas: &mut Canvas<'_>, at: Place, node: &Node) {
-    let has = |look: PodLook| node.pods.iter().any(|pod| pod.look == look);
+/// Draws a machine's status as one large word, with an icon for each pod.
+pub(super) fn draw_large_status(canvas: &mut PictureCanvas<'_>, rect: CellRect, node: &NodeView) {
+    let has = |state: PodDisplayState| node.pods.iter().any(|pod| pod.look == state);
     let (key, tint) = match (node.fault, node.belief) {
-        (Some(Fault::Dead), _) if node.was_shut_down => (Large::Off, Tint::Lost),
-        (Some(Fault::Dead), _) => (Large::Dead, Tint::Lost),
-        (Some(Fault::Frozen), _) => (Large::Frozen, Tint::Wait),
-        (Some(Fault::Cut), _) => (Large::Cut, Tint::Wait),
-        (Some(Fault::KubeletFrozen | Fault::KubeletDead), _) => (Large::Silent, Tint::Wait),
-        (Some(Fault::RuntimeDead | Fault::ProxyDead), _) => (Large::Broken, Tint::Wait),
-        (None, Belief::Ready) if node.pressure.is_some() => (Large::Pressed, Tint::Wait),
-        (None, Belief::Ready) if has(PodLook::Broken) => (Large::Fails, Tint::Wait),
-        (None, Belief::Ready) if has(PodLook::Full) => (Large::Busy, Tint::Wait),
-        (None, Belief::Ready) => (Large::Ready, Tint::Text),
-        (None, Belief::NotReady | Belief::Unknown | Belief::Nothing | Belief::Deleted) => {
-            (Large::Waits, Tint::Quiet)
+        (Some(MachineFault::Dead), _) if node.was_shut_down => (Large::Off, Tint::Lost),
+        (Some(MachineFault::Dead), _) => (Large::Dead, Tint::Lost),
+        (Some(MachineFault::Frozen), _) => (Large::Frozen, Tint::Wait),
+        (Some(MachineFault::Cut), _) => (Large::Cut, Tint::Wait),
+        (Some(MachineFault::KubeletFrozen | MachineFault::KubeletDead), _) => {
+            (Large::Silent, Tint::Wait)
         }
+        (Some(MachineFault::RuntimeDead | MachineFault::ProxyDead), _) => {
+            (Large::Broken, Tint::Wait)
+        }
+        (None, ReportedStatus::Ready) if node.pressure.is_some() => (Large::Pressed, Tint::Wait),
+        (None, ReportedStatus::Ready) if has(PodDisplayState::Broken) => (Large::Fails, Tint::Wait),
+        (None, ReportedStatus::Ready) if has(PodDisplayState::Full) => (Large::Busy, Tint::Wait),
+        (None, ReportedStatus::Ready) => (Large::Ready, Tint::Text),
+        (
+            None,
+            ReportedStatus::NotReady
+            | ReportedStatus::Unknown
+            | ReportedStatus::Nothing
+            | ReportedStatus::Deleted,
+        ) => (Large::Waits, Tint::Quiet),
     };
     let word = key.text(canvas.lang);
-    let long = word.chars().count() * 4 - 1;
-    let start = at.x + at.wide.saturating_sub(long) / 2;
-    match rows(word).filter(|_| long + 2 <= at.wide && at.high >= 6 && !canvas.ascii) {
+    let word_width = word.chars().count() * 4 - 1;
+    let start = rect.x + rect.width.saturating_sub(word_width) / 2;
+    match render_word(word)
+        .filter(|_| word_width + 2 <= rect.width && rect.height >= 6 && !canvas.ascii)
+    {
         Some(rows) => {
-            // A low machine has no row to spare between its name, the word and the pods.
-            let top = at.y + if at.high >= 7 { 2 } else { 1 };
+            // A short box has no space for blank rows between the name, the status and the pods.
+            let top = rect.y + if rect.height >= 7 { 2 } else { 1 };
             for (row, line) in (top..).zip(&rows) {
-                canvas.put(start, row, line.trim_end(), tint);
+                canvas.draw_text(start, row, line.trim_end(), tint);
             }
         }
-        None => canvas.centre(at.middle(), at.y + if at.high >= 5 { 2 } else { 1 }, word, tint),
+        None => canvas.draw_centered(
+            rect.middle(),
+            rect.y + if rect.height >= 5 { 2 } else { 1 },
+            word,
+            tint,
+        ),
     }
-    let sign = |look: PodLook| match look {
-        PodLook::Works => "●",
-        PodLook::Starts(_) => "◐",
-        PodLook::Full => "▲",
-        PodLook::Broken => "✖",
-        PodLook::Ends | PodLook::Gone => "◌",
+    let sign = |state: PodDisplayState| match state {
+        PodDisplayState::Works => "●",
+        PodDisplayState::Starts(_) => "◐",
+        PodDisplayState::Full => "▲",
+        PodDisplayState::Broken => "✖",
+        PodDisplayState::Ends | PodDisplayState::Gone => "◌",
     };
     let signs: Vec<&str> = node.pods.iter().map(|pod| sign(pod.look)).collect();
-    let fit = at.wide.saturating_sub(2) / 2;
+    let fit = rect.width.saturating_sub(2) / 2;
     let signs = signs[..signs.len().min(fit)].join(" ");
-    canvas.centre(at.middle(), at.y + at.high.saturating_sub(2), &signs, tint);
+    canvas.draw_centered(rect.middle(), rect.y + rect.height.saturating_sub(2), &signs, tint);
 }
 
 #[cfg(test)]
@@ -104,11 +119,11 @@ mod tests {
     use super::*;
 
     #[test]
-    fn every_word_has_its_letters_and_fits_a_machine() {
+    fn all_status_words_have_glyphs_and_fit_a_machine() {
         for word in Large::ALL.iter().flat_map(|key| [key.pair().tr, key.pair().en]) {
-            let rows = rows(word).unwrap_or_else(|| panic!("{word}: a letter is missing"));
+            let rows = render_word(word).unwrap_or_else(|| panic!("{word}: a letter is missing"));
             assert!(rows.iter().all(|row| row.chars().count() <= 24), "{word}");
         }
-        assert_eq!(rows("LI").unwrap_or_default(), ["█   ▀█▀ ", "█    █  ", "▀▀▀ ▀▀▀ "]);
+        assert_eq!(render_word("LI").unwrap_or_default(), ["█   ▀█▀ ", "█    █  ", "▀▀▀ ▀▀▀ "]);
     }
 }

@@ -1,193 +1,215 @@
 //! Draws the parts that layers are made of: cards, tiles, and the wires between them.
 
-use crate::dashboard::cells::styled_line::{cut, width};
+use crate::dashboard::cells::styled_line::{truncate, width};
 use crate::dashboard::color_palette::Tint;
-use crate::dashboard::picture::{Card, Link, State, Tile};
+use crate::dashboard::picture::{Card, ElementState, Tile, WireState};
 
-use super::canvas::Canvas;
-use super::machine_with_pods::Place;
+use super::canvas::PictureCanvas;
+use super::machine_with_pods::CellRect;
 
-/// The lines of a box: horizontal, vertical, and the corners clockwise from the top left.
+/// Horizontal, vertical, and the corners clockwise from the top left.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) struct Edge([char; 6]);
+pub(super) struct BorderChars([char; 6]);
 
-impl Edge {
-    pub(super) const THIN: Edge = Edge(['─', '│', '╭', '╮', '╯', '╰']);
-    /// What is at work now.
-    pub(super) const HEAVY: Edge = Edge(['━', '┃', '┏', '┓', '┛', '┗']);
-    /// What holds data.
-    pub(super) const DOUBLE: Edge = Edge(['═', '║', '╔', '╗', '╝', '╚']);
-    /// What is not there.
-    pub(super) const DASHED: Edge = Edge(['╌', '╎', '╭', '╮', '╯', '╰']);
+impl BorderChars {
+    pub(super) const THIN: BorderChars = BorderChars(['─', '│', '╭', '╮', '╯', '╰']);
+    /// For an active element.
+    pub(super) const HEAVY: BorderChars = BorderChars(['━', '┃', '┏', '┓', '┛', '┗']);
+    /// For a data store.
+    pub(super) const DOUBLE: BorderChars = BorderChars(['═', '║', '╔', '╗', '╝', '╚']);
+    /// For a missing element.
+    pub(super) const DASHED: BorderChars = BorderChars(['╌', '╎', '╭', '╮', '╯', '╰']);
 }
 
-/// The colour of a state; what is well has the one given.
-pub(super) const fn tint_of(state: State, well: Tint) -> Tint {
+/// Returns the colour for `state`, or `healthy` if nothing is wrong.
+pub(super) const fn state_tint(state: ElementState, healthy: Tint) -> Tint {
     match state {
-        State::Well => well,
-        State::Idle => Tint::Quiet,
-        State::Starting => Tint::Live,
-        State::Degraded | State::Broken => Tint::Wait,
-        State::Lost => Tint::Lost,
+        ElementState::Well => healthy,
+        ElementState::Idle => Tint::Quiet,
+        ElementState::Starting => Tint::Live,
+        ElementState::Degraded | ElementState::Broken => Tint::Wait,
+        ElementState::Lost => Tint::Lost,
     }
 }
 
-pub(super) fn outline(
-    canvas: &mut Canvas<'_>,
-    at: Place,
-    Edge([line, side, a, b, c, d]): Edge,
+pub(super) fn draw_outline(
+    canvas: &mut PictureCanvas<'_>,
+    rect: CellRect,
+    BorderChars([line, side, a, b, c, d]): BorderChars,
     tint: Tint,
 ) {
-    let middle = line.to_string().repeat(at.wide.saturating_sub(2));
-    let (last, right) = (at.y + at.high.saturating_sub(1), at.x + at.wide.saturating_sub(1));
-    for y in at.y + 1..last {
-        canvas.put(at.x, y, &side.to_string(), tint);
-        canvas.put(right, y, &side.to_string(), tint);
+    let middle = line.to_string().repeat(rect.width.saturating_sub(2));
+    let (last, right) =
+        (rect.y + rect.height.saturating_sub(1), rect.x + rect.width.saturating_sub(1));
+    for y in rect.y + 1..last {
+        canvas.draw_text(rect.x, y, &side.to_string(), tint);
+        canvas.draw_text(right, y, &side.to_string(), tint);
     }
-    canvas.put(at.x, at.y, &format!("{a}{middle}{b}"), tint);
-    canvas.put(at.x, last, &format!("{d}{middle}{c}"), tint);
+    canvas.draw_text(rect.x, rect.y, &format!("{a}{middle}{b}"), tint);
+    canvas.draw_text(rect.x, last, &format!("{d}{middle}{c}"), tint);
 }
 
-/// A box with the kind on its upper edge and the footer on its lower one; in one row, brackets.
-pub(super) fn card(canvas: &mut Canvas<'_>, at: Place, own: &Card, edge: Edge) {
-    let edge = if own.state >= State::Broken { Edge::DASHED } else { edge };
-    let tint = tint_of(own.state, Tint::Quiet);
-    let room = at.wide.saturating_sub(4);
-    let first = if own.state == State::Idle { Tint::Quiet } else { Tint::Loud };
-    if at.high < 3 {
-        let line = own.lines.first().map_or("", String::as_str);
-        let sign = if own.state >= State::Broken && !line.starts_with('✖') { "✖ " } else { "" };
-        let texts = [format!("{sign}{}: {line}", own.kind), format!("{sign}{line}")];
-        let text = texts.iter().find(|text| width(text) <= room).unwrap_or(&texts[1]);
-        canvas.put(at.x, at.y, &format!("[ {:<room$} ]", ""), tint);
-        canvas.put(at.x + 2, at.y, &cut(text, room), tint_of(own.state, first));
-    } else {
-        outline(canvas, at, edge, tint);
-        canvas.put(
-            at.x + 1,
-            at.y,
-            &format!(" {} ", cut(&own.kind, room)),
-            tint_of(own.state, Tint::Text),
+/// Draws a box with the kind in its top border and the footer in its bottom border. Uses brackets if the
+/// height is too small.
+pub(super) fn draw_card(
+    canvas: &mut PictureCanvas<'_>,
+    rect: CellRect,
+    card: &Card,
+    edge: BorderChars,
+) {
+    let edge = if card.state >= ElementState::Broken { BorderChars::DASHED } else { edge };
+    let tint = state_tint(card.state, Tint::Quiet);
+    let available_width = rect.width.saturating_sub(4);
+    let first = if card.state == ElementState::Idle { Tint::Quiet } else { Tint::Loud };
+    if rect.height < 3 {
+        let line = card.lines.first().map_or("", String::as_str);
+        let sign = if card.state >= ElementState::Broken && !line.starts_with('✖') {
+            "✖ "
+        } else {
+            ""
+        };
+        let texts = [format!("{sign}{}: {line}", card.kind), format!("{sign}{line}")];
+        let text = texts.iter().find(|text| width(text) <= available_width).unwrap_or(&texts[1]);
+        canvas.draw_text(rect.x, rect.y, &format!("[ {:<available_width$} ]", ""), tint);
+        canvas.draw_text(
+            rect.x + 2,
+            rect.y,
+            &truncate(text, available_width),
+            state_tint(card.state, first),
         );
-        if !own.footer.is_empty() {
-            canvas.right(
-                at.x + at.wide - 1,
-                at.y + at.high - 1,
-                &format!(" {} ", cut(&own.footer, room)),
+    } else {
+        draw_outline(canvas, rect, edge, tint);
+        canvas.draw_text(
+            rect.x + 1,
+            rect.y,
+            &format!(" {} ", truncate(&card.kind, available_width)),
+            state_tint(card.state, Tint::Text),
+        );
+        if !card.footer.is_empty() {
+            canvas.draw_right_aligned(
+                rect.x + rect.width - 1,
+                rect.y + rect.height - 1,
+                &format!(" {} ", truncate(&card.footer, available_width)),
                 tint,
             );
         }
-        let rows = at.high - 2;
-        let top = at.y + 1 + rows.saturating_sub(own.lines.len()) / 2;
-        for (number, line) in own.lines.iter().take(rows).enumerate() {
+        let rows = rect.height - 2;
+        let top = rect.y + 1 + rows.saturating_sub(card.lines.len()) / 2;
+        for (number, line) in card.lines.iter().take(rows).enumerate() {
             let tint = if number == 0 { first } else { Tint::Text };
-            canvas.put(at.x + 2, top + number, &cut(line, room), tint);
+            canvas.draw_text(rect.x + 2, top + number, &truncate(line, available_width), tint);
         }
     }
-    if let Some(target) = &own.target {
-        canvas.stands_for((at.x + 1, at.y), (at.wide.saturating_sub(2), 1), target);
+    if let Some(target) = &card.target {
+        canvas.add_target((rect.x + 1, rect.y), (rect.width.saturating_sub(2), 1), target);
     }
 }
 
-/// The place of something that is not there: dashed, empty, and crossed out if it is lost.
-pub(super) fn absent(canvas: &mut Canvas<'_>, at: Place, own: &Card) {
-    if own.state < State::Broken || at.high < 3 {
-        return card(canvas, at, own, Edge::DASHED);
+/// Draws a dashed placeholder, crossed out if the element is lost.
+pub(super) fn draw_missing_card(canvas: &mut PictureCanvas<'_>, rect: CellRect, card: &Card) {
+    if card.state < ElementState::Broken || rect.height < 3 {
+        return draw_card(canvas, rect, card, BorderChars::DASHED);
     }
-    let tint = tint_of(own.state, Tint::Wait);
-    let first = own.lines.first().map_or("", String::as_str);
-    let longest = own.lines.iter().map(|line| width(line)).max().unwrap_or(0);
-    let is_beside = at.wide >= longest + 11;
-    // The large cross never takes the place of the words.
-    if at.high < 5 || at.high == 5 && !is_beside {
-        return card(
+    let tint = state_tint(card.state, Tint::Wait);
+    let first = card.lines.first().map_or("", String::as_str);
+    let longest = card.lines.iter().map(|line| width(line)).max().unwrap_or(0);
+    let is_beside = rect.width >= longest + 11;
+    // Draw the large cross only if the text fits too.
+    if rect.height < 5 || rect.height == 5 && !is_beside {
+        return draw_card(
             canvas,
-            at,
-            &Card { lines: vec![format!("✖ {first}")], ..own.clone() },
-            Edge::DASHED,
+            rect,
+            &Card { lines: vec![format!("✖ {first}")], ..card.clone() },
+            BorderChars::DASHED,
         );
     }
-    card(canvas, at, &Card { lines: Vec::new(), ..own.clone() }, Edge::DASHED);
-    let x = if is_beside { at.x + 2 } else { at.middle().saturating_sub(2) };
-    let top = at.y + 1 + (at.high - 5 - usize::from(!is_beside && at.high > 5)).div_ceil(2);
+    draw_card(canvas, rect, &Card { lines: Vec::new(), ..card.clone() }, BorderChars::DASHED);
+    let x = if is_beside { rect.x + 2 } else { rect.middle().saturating_sub(2) };
+    let top =
+        rect.y + 1 + (rect.height - 5 - usize::from(!is_beside && rect.height > 5)).div_ceil(2);
     for (y, line) in (top..).zip(["▀▄ ▄▀", "  █  ", "▄▀ ▀▄"]) {
-        canvas.put(x, y, line, tint);
+        canvas.draw_text(x, y, line, tint);
     }
-    let room = at.wide.saturating_sub(4);
+    let available_width = rect.width.saturating_sub(4);
     if is_beside {
-        let rows = top + 3_usize.saturating_sub(own.lines.len()) / 2..top + 3;
-        for (y, line) in rows.zip(&own.lines) {
-            canvas.put(x + 7, y, line, Tint::Text);
+        let rows = top + 3_usize.saturating_sub(card.lines.len()) / 2..top + 3;
+        for (y, line) in rows.zip(&card.lines) {
+            canvas.draw_text(x + 7, y, line, Tint::Text);
         }
-    } else if at.high > 5 {
-        canvas.centre(at.middle(), at.y + at.high - 2, &cut(first, room), Tint::Text);
+    } else if rect.height > 5 {
+        canvas.draw_centered(
+            rect.middle(),
+            rect.y + rect.height - 2,
+            &truncate(first, available_width),
+            Tint::Text,
+        );
     }
 }
 
-/// A pod's sign, and its letters' colour and ground.
-pub(super) const fn look(state: State) -> (&'static str, Tint, Option<Tint>) {
+/// Returns a pod's icon, text colour and background.
+pub(super) const fn tile_style(state: ElementState) -> (&'static str, Tint, Option<Tint>) {
     match state {
-        State::Well => ("●", Tint::Text, Some(Tint::Pod)),
-        State::Starting => ("◐", Tint::Loud, Some(Tint::Pod)),
-        State::Degraded => ("▲", Tint::OnHeld, Some(Tint::Held)),
-        State::Broken => ("✖", Tint::OnHeld, Some(Tint::Held)),
-        State::Idle => ("○", Tint::Quiet, None),
-        State::Lost => ("◌", Tint::Quiet, None),
+        ElementState::Well => ("●", Tint::Text, Some(Tint::Pod)),
+        ElementState::Starting => ("◐", Tint::Loud, Some(Tint::Pod)),
+        ElementState::Degraded => ("▲", Tint::OnHeld, Some(Tint::Held)),
+        ElementState::Broken => ("✖", Tint::OnHeld, Some(Tint::Held)),
+        ElementState::Idle => ("○", Tint::Quiet, None),
+        ElementState::Lost => ("◌", Tint::Quiet, None),
     }
 }
 
-/// A pod as a tile with this text; a client, which is no object, as its name.
-pub(super) fn tile(
-    canvas: &mut Canvas<'_>,
+/// Draws a pod as a tile. A client is not an API object and is drawn as plain text.
+pub(super) fn draw_tile(
+    canvas: &mut PictureCanvas<'_>,
     (x, y): (usize, usize),
-    wide: usize,
-    own: &Tile,
+    width: usize,
+    tile: &Tile,
     text: &str,
 ) {
-    let Some(target) = &own.target else {
-        let (sign, tint) = match own.state {
-            State::Well | State::Starting => ("✔", Tint::Text),
-            State::Idle => (" ", Tint::Quiet),
-            State::Degraded | State::Broken | State::Lost => ("✖", Tint::Lost),
+    let Some(target) = &tile.target else {
+        let (sign, tint) = match tile.state {
+            ElementState::Well | ElementState::Starting => ("✔", Tint::Text),
+            ElementState::Idle => (" ", Tint::Quiet),
+            ElementState::Degraded | ElementState::Broken | ElementState::Lost => ("✖", Tint::Lost),
         };
-        canvas.put(x, y, &cut(&format!("{sign} {text}"), wide), tint);
+        canvas.draw_text(x, y, &truncate(&format!("{sign} {text}"), width), tint);
         return;
     };
-    let (sign, tint, ground) = look(own.state);
-    let text = format!("{:<wide$}", cut(&format!("{sign} {text}"), wide));
-    match ground {
-        Some(ground) => canvas.on(x, y, &text, (tint, ground)),
-        None => canvas.put(x, y, &text, tint),
+    let (sign, tint, background) = tile_style(tile.state);
+    let text = format!("{:<width$}", truncate(&format!("{sign} {text}"), width));
+    match background {
+        Some(background) => canvas.draw_on_background(x, y, &text, (tint, background)),
+        None => canvas.draw_text(x, y, &text, tint),
     };
-    canvas.stands_for((x, y), (wide, 1), target);
+    canvas.add_target((x, y), (width, 1), target);
 }
 
-/// A horizontal wire over these columns, with an arrowhead or not.
-pub(super) fn wire(
-    canvas: &mut Canvas<'_>,
+/// Draws a horizontal wire with an optional arrowhead.
+pub(super) fn draw_wire(
+    canvas: &mut PictureCanvas<'_>,
     (from, to): (usize, usize),
     y: usize,
-    (link, tint): (Link, Tint),
+    (link, tint): (WireState, Tint),
     head: &str,
 ) {
     let line = match link {
-        Link::Open => "─",
-        Link::Closed => "╌",
-        Link::Missing => return,
+        WireState::Open => "─",
+        WireState::Closed => "╌",
+        WireState::Missing => return,
     };
-    let long = to.saturating_sub(from + width(head));
-    canvas.put(from, y, &format!("{}{head}", line.repeat(long)), tint);
+    let length = to.saturating_sub(from + width(head));
+    canvas.draw_text(from, y, &format!("{}{head}", line.repeat(length)), tint);
 }
 
 /// The vertical wire in column `x` that joins the rows coming from the left and going to the right.
-pub(super) fn trunk(
-    canvas: &mut Canvas<'_>,
+pub(super) fn draw_vertical_wire(
+    canvas: &mut PictureCanvas<'_>,
     x: usize,
     (left, right): (&[usize], &[usize]),
     tint: Tint,
 ) {
-    let all = || left.iter().chain(right).copied();
-    let (Some(top), Some(bottom)) = (all().min(), all().max()) else { return };
+    let rows = || left.iter().chain(right).copied();
+    let (Some(top), Some(bottom)) = (rows().min(), rows().max()) else { return };
     for y in (top..=bottom).filter(|_| top < bottom) {
         let sign = match (y > top, y < bottom, left.contains(&y), right.contains(&y)) {
             (true, true, true, true) => "┼",
@@ -201,6 +223,6 @@ pub(super) fn trunk(
             (true, false, true, false) => "╯",
             (true, false, false, true) => "╰",
         };
-        canvas.put(x, y, sign, tint);
+        canvas.draw_text(x, y, sign, tint);
     }
 }

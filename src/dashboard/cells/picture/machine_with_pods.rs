@@ -2,138 +2,157 @@
 
 use std::mem::discriminant;
 
-use crate::dashboard::cells::styled_line::{cut, width};
+use crate::dashboard::cells::styled_line::{truncate, width};
 use crate::dashboard::color_palette::Tint;
-use crate::dashboard::picture::{Cluster, Countdown, Fault, Node, Pod, PodLook, Timeout};
+use crate::dashboard::picture::{
+    ClusterPicture, Countdown, MachineFault, NodeView, PodDisplayState, PodView, TimeoutKind,
+};
 use crate::texts::Key as _;
 use crate::texts::dashboard::views::cluster_picture::Label;
 
-use super::canvas::Canvas;
+use super::canvas::PictureCanvas;
 
-/// Where a machine stands: its corner, and how wide and high it is.
+/// A rectangle on the canvas, in cells.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct Place {
+pub(super) struct CellRect {
     pub(super) x: usize,
     pub(super) y: usize,
-    pub(super) wide: usize,
-    pub(super) high: usize,
+    pub(super) width: usize,
+    pub(super) height: usize,
 }
 
-impl Place {
+impl CellRect {
     pub(super) const fn middle(self) -> usize {
-        self.x + self.wide / 2
+        self.x + self.width / 2
     }
 }
 
-/// A pod's name needs about so much room.
-const TILE: usize = 15;
+/// The typical width of a pod's name.
+const TILE_WIDTH: usize = 15;
 
-/// Draws a machine: its pods by name, or by their requests where `room` is set. The pods leave its
-/// first `reserved` rows free.
-pub(super) fn machine(
-    canvas: &mut Canvas<'_>,
-    at: Place,
-    (cluster, node): (&Cluster, &Node),
-    (room, reserved): (bool, usize),
+/// Draws pods by name, or by resource requests if `shows_requests`. The first `reserved` rows are left empty.
+pub(super) fn draw_machine(
+    canvas: &mut PictureCanvas<'_>,
+    rect: CellRect,
+    (cluster, node): (&ClusterPicture, &NodeView),
+    (shows_requests, reserved): (bool, usize),
 ) {
     let tint = match node.fault {
-        Some(Fault::Dead) => Tint::Lost,
-        Some(Fault::Frozen) => Tint::Wait,
+        Some(MachineFault::Dead) => Tint::Lost,
+        Some(MachineFault::Frozen) => Tint::Wait,
         _ => Tint::Text,
     };
     let down = tint != Tint::Text;
     if down {
-        canvas.frame((at.x, at.y), (at.wide, at.high), tint, true);
+        canvas.draw_border((rect.x, rect.y), (rect.width, rect.height), tint, true);
     } else {
-        canvas.fill((at.x, at.y), (at.wide, at.high), Tint::Node);
+        canvas.fill((rect.x, rect.y), (rect.width, rect.height), Tint::Node);
         if canvas.needs_frames() {
-            canvas.frame((at.x, at.y), (at.wide, at.high), Tint::Text, false);
+            canvas.draw_border((rect.x, rect.y), (rect.width, rect.height), Tint::Text, false);
         }
     }
-    let end = canvas.put(at.x + 2, at.y, &format!(" {} ", node.name), tint);
-    // What has happened to it stands in a word, too, where there is room.
-    let fault = node.label().filter(|_| down).map(|own| own.text(canvas.lang));
-    if let Some(word) = fault.filter(|word| end + width(word) + 2 < at.x + at.wide) {
-        canvas.put(end + 1, at.y, &format!(" {word} "), tint);
+    let end = canvas.draw_text(rect.x + 2, rect.y, &format!(" {} ", node.name), tint);
+    // Also name the fault if there is space.
+    let fault = node.label().filter(|_| down).map(|label| label.text(canvas.lang));
+    if let Some(word) = fault.filter(|word| end + width(word) + 2 < rect.x + rect.width) {
+        canvas.draw_text(end + 1, rect.y, &format!(" {word} "), tint);
     } else if node.cordoned {
-        canvas.put(end, at.y, &format!("{} ", Label::Cordoned.text(canvas.lang)), Tint::Quiet);
+        canvas.draw_text(
+            end,
+            rect.y,
+            &format!("{} ", Label::Cordoned.text(canvas.lang)),
+            Tint::Quiet,
+        );
     }
     if canvas.large {
-        return super::large_font::state(canvas, at, node);
+        return super::large_font::draw_large_status(canvas, rect, node);
     }
-    if room && !down {
-        super::node_cpu_requests::cores(canvas, at, node);
+    if shows_requests && !down {
+        super::node_cpu_requests::draw_cpu_requests(canvas, rect, node);
     } else {
-        let below = Place { y: at.y + reserved, high: at.high.saturating_sub(reserved), ..at };
-        pods(canvas, below, &node.pods, &cluster.countdowns);
+        let below =
+            CellRect { y: rect.y + reserved, height: rect.height.saturating_sub(reserved), ..rect };
+        draw_pods(canvas, below, &node.pods, &cluster.countdowns);
     }
     match node.fault {
-        Some(Fault::Dead) => cross(canvas, at),
-        Some(Fault::Frozen) => pause(canvas, at),
+        Some(MachineFault::Dead) => draw_cross(canvas, rect),
+        Some(MachineFault::Frozen) => draw_pause_icon(canvas, rect),
         _ => {}
     }
-    // Requests pile up at the door.
-    if let Some(pod) = node.pods.iter().find(|pod| !down && pod.look == PodLook::Full) {
-        // The machine may have time: it is the pod that cannot keep up.
+    // An overloaded pod is queueing requests.
+    if let Some(pod) = node.pods.iter().find(|pod| !down && pod.look == PodDisplayState::Full) {
+        // Name the pod, since the machine itself may have spare capacity.
         let key = if pod.lags { Label::SlowOf } else { Label::FullOf };
         let word = |name: &str| key.fill(canvas.lang, &[("name", name)]);
-        let room = at.wide.saturating_sub(width(&word("")) + 4);
-        let word = word(&cut(&pod.name, room.max(1)));
-        canvas.barrier((at.x, at.y + at.high - 1), at.wide, "▲", &word);
+        let available_width = rect.width.saturating_sub(width(&word("")) + 4);
+        let word = word(&truncate(&pod.name, available_width.max(1)));
+        canvas.draw_barrier((rect.x, rect.y + rect.height - 1), rect.width, "▲", &word);
     }
 }
 
-/// A pod, and how many that look the same it stands for.
-type Group<'p> = (&'p Pod, usize);
+/// A pod and the number of identical-looking pods that it represents.
+type PodGroup<'p> = (&'p PodView, usize);
 
-/// The pods side by side; closer together where they are many, and counted where they are more.
-fn pods(canvas: &mut Canvas<'_>, at: Place, pods: &[Pod], countdowns: &[Countdown]) {
-    let rows = at.high.saturating_sub(2).max(1);
-    let wide = |columns: usize| (at.wide - 4).saturating_sub(2 * (columns - 1)) / columns;
-    // Names are whole as long as every pod has its place.
-    let usual = ((at.wide - 2) / TILE).max(1);
-    let longest = pods.iter().map(room_of).max().unwrap_or(0);
-    let fewer = (1..=usual).rev().find(|columns| wide(*columns) >= longest);
-    // Short names stand in more columns before any pod loses its place.
-    let most = (usual..=at.wide / 4).take_while(|columns| wide(*columns) >= longest).last();
-    let most = most.filter(|columns| columns * rows >= pods.len()).unwrap_or(usual);
-    let least = pods.len().div_ceil(rows).clamp(1, most);
-    let columns = fewer.map_or(least, |columns| columns.max(least));
-    let wide = wide(columns);
-    let step = if at.high >= 7 && pods.len() <= columns * (rows / 2) { 2 } else { 1 };
-    let groups = groups(pods, columns * rows.div_ceil(step));
-    let spot = |number: usize| {
-        (at.x + 2 + number % columns * (wide + 2), at.y + step.min(2) + number / columns * step)
+/// Draws pods in a grid, reducing spacing and then grouping them as their number grows.
+fn draw_pods(
+    canvas: &mut PictureCanvas<'_>,
+    rect: CellRect,
+    pods: &[PodView],
+    countdowns: &[Countdown],
+) {
+    let rows = rect.height.saturating_sub(2).max(1);
+    let column_width =
+        |columns: usize| (rect.width - 4).saturating_sub(2 * (columns - 1)) / columns;
+    // Avoid truncating names as long as all pods fit.
+    let preferred = ((rect.width - 2) / TILE_WIDTH).max(1);
+    let longest = pods.iter().map(tile_width).max().unwrap_or(0);
+    let fewer = (1..=preferred).rev().find(|columns| column_width(*columns) >= longest);
+    // With short names, add columns before hiding any pod.
+    let max =
+        (preferred..=rect.width / 4).take_while(|columns| column_width(*columns) >= longest).last();
+    let max = max.filter(|columns| columns * rows >= pods.len()).unwrap_or(preferred);
+    let min = pods.len().div_ceil(rows).clamp(1, max);
+    let columns = fewer.map_or(min, |columns| columns.max(min));
+    let width = column_width(columns);
+    let step = if rect.height >= 7 && pods.len() <= columns * (rows / 2) { 2 } else { 1 };
+    let groups = group_pods(pods, columns * rows.div_ceil(step));
+    let position = |number: usize| {
+        (
+            rect.x + 2 + number % columns * (width + 2),
+            rect.y + step.min(2) + number / columns * step,
+        )
     };
     for (number, group) in groups.iter().enumerate() {
-        let ((x, y), pod) = (spot(number), group.0);
-        let wait = countdowns.iter().find(|own| own.at == pod.target);
-        tile(canvas, (x, y), wide, group, wait);
-        let room = if columns == 1 { (at.x + at.wide).saturating_sub(x + 3) } else { wide };
-        if step > 1 && wait.is_some_and(|own| own.timeout == Timeout::GracePeriod) {
-            canvas.put(x + 2, y + 1, &cut(&pod.word, room), Tint::Quiet);
-        } else if step > 1 && pod.look == PodLook::Broken && pod.word != "Running" {
-            let room = (at.x + at.wide).saturating_sub(x + 3);
-            canvas.put(x + 2, y + 1, &cut(&pod.word, room), Tint::Wait);
+        let ((x, y), pod) = (position(number), group.0);
+        let wait = countdowns.iter().find(|countdown| countdown.target == pod.target);
+        draw_pod_tile(canvas, (x, y), width, group, wait);
+        let available_width =
+            if columns == 1 { (rect.x + rect.width).saturating_sub(x + 3) } else { width };
+        if step > 1 && wait.is_some_and(|countdown| countdown.timeout == TimeoutKind::GracePeriod) {
+            canvas.draw_text(x + 2, y + 1, &truncate(&pod.word, available_width), Tint::Quiet);
+        } else if step > 1 && pod.look == PodDisplayState::Broken && pod.word != "Running" {
+            let available_width = (rect.x + rect.width).saturating_sub(x + 3);
+            canvas.draw_text(x + 2, y + 1, &truncate(&pod.word, available_width), Tint::Wait);
         }
     }
     let hidden = pods.len() - groups.iter().map(|(_, count)| count).sum::<usize>();
     if hidden > 0 {
         let more = Label::MorePods.fill(canvas.lang, &[("count", hidden.to_string())]);
-        // It stands on the machine's edge, where it takes no pod's place.
-        canvas.put(at.x + 1, at.y + at.high - 1, &format!(" {more} "), Tint::Quiet);
+        // Draw the count on the border, so that it does not displace a pod.
+        canvas.draw_text(rect.x + 1, rect.y + rect.height - 1, &format!(" {more} "), Tint::Quiet);
     }
 }
 
-/// The pods in at most so many places. The oldest that look alike are joined first; if that is not
-/// enough, the oldest that work are left out, so that trouble and news are always seen.
-fn groups(pods: &[Pod], places: usize) -> Vec<Group<'_>> {
-    let mut groups: Vec<Group<'_>> = Vec::new();
-    let mut excess = pods.len().saturating_sub(places);
-    let is_calm = |pod: &Pod| matches!(pod.look, PodLook::Works | PodLook::Gone);
+/// Reduces pods to at most `capacity` groups. Merges the oldest similar pods first, then drops the oldest
+/// healthy ones, so that failing and new pods stay visible.
+fn group_pods(pods: &[PodView], capacity: usize) -> Vec<PodGroup<'_>> {
+    let mut groups: Vec<PodGroup<'_>> = Vec::new();
+    let mut excess = pods.len().saturating_sub(capacity);
+    let is_settled =
+        |pod: &PodView| matches!(pod.look, PodDisplayState::Works | PodDisplayState::Gone);
     for pod in pods {
-        let is_alike = |(own, _): &&mut Group<'_>| {
-            (&own.name, &own.version, discriminant(&own.look))
+        let is_alike = |(other, _): &&mut PodGroup<'_>| {
+            (&other.name, &other.version, discriminant(&other.look))
                 == (&pod.name, &pod.version, discriminant(&pod.look))
         };
         match groups.iter_mut().find(is_alike).filter(|_| excess > 0) {
@@ -141,76 +160,80 @@ fn groups(pods: &[Pod], places: usize) -> Vec<Group<'_>> {
             None => groups.push((pod, 1)),
         }
     }
-    while groups.len() > places {
-        let is_sound = |(pod, _): &Group<'_>| !matches!(pod.look, PodLook::Broken | PodLook::Full);
-        let calm = groups.iter().position(|(pod, _)| is_calm(pod));
-        groups.remove(calm.or_else(|| groups.iter().position(is_sound)).unwrap_or(0));
+    while groups.len() > capacity {
+        let is_healthy = |(pod, _): &PodGroup<'_>| {
+            !matches!(pod.look, PodDisplayState::Broken | PodDisplayState::Full)
+        };
+        let settled = groups.iter().position(|(pod, _)| is_settled(pod));
+        groups.remove(settled.or_else(|| groups.iter().position(is_healthy)).unwrap_or(0));
     }
     groups
 }
 
-/// What a pod takes with its sign, its name and its version.
-fn room_of(pod: &Pod) -> usize {
+/// The width of a pod's icon, name and version.
+fn tile_width(pod: &PodView) -> usize {
     2 + width(&pod.name) + pod.version.as_ref().map_or(0, |version| 1 + width(version))
 }
 
-/// A pod. Filled: works. Filling from the left: starts. Hollow: gone.
-fn tile(
-    canvas: &mut Canvas<'_>,
+/// A running pod is filled, a starting pod fills from the left, and a deleted pod is hollow.
+fn draw_pod_tile(
+    canvas: &mut PictureCanvas<'_>,
     (x, y): (usize, usize),
-    wide: usize,
-    &(pod, count): &Group<'_>,
+    columns: usize,
+    &(pod, count): &PodGroup<'_>,
     wait: Option<&Countdown>,
 ) {
-    let (sign, tint, ground) = match pod.look {
-        PodLook::Works if pod.new => ("●", Tint::Loud, Some(Tint::New)),
-        PodLook::Works => ("●", Tint::Text, Some(Tint::Pod)),
-        PodLook::Starts(_) => ("◐", Tint::Loud, Some(Tint::Pod)),
-        PodLook::Full => ("▲", Tint::OnHeld, Some(Tint::Held)),
-        PodLook::Broken => ("✖", Tint::OnHeld, Some(Tint::Held)),
-        PodLook::Ends => ("○", Tint::Quiet, None),
-        PodLook::Gone => ("◌", Tint::Quiet, None),
+    let (sign, tint, background) = match pod.look {
+        PodDisplayState::Works if pod.new => ("●", Tint::Loud, Some(Tint::New)),
+        PodDisplayState::Works => ("●", Tint::Text, Some(Tint::Pod)),
+        PodDisplayState::Starts(_) => ("◐", Tint::Loud, Some(Tint::Pod)),
+        PodDisplayState::Full => ("▲", Tint::OnHeld, Some(Tint::Held)),
+        PodDisplayState::Broken => ("✖", Tint::OnHeld, Some(Tint::Held)),
+        PodDisplayState::Ends => ("○", Tint::Quiet, None),
+        PodDisplayState::Gone => ("◌", Tint::Quiet, None),
     };
     let mut name = pod.name.clone();
     if let Some(version) = &pod.version {
-        name = format!("{} {version}", cut(&name, wide.saturating_sub(3 + width(version))));
+        name = format!("{} {version}", truncate(&name, columns.saturating_sub(3 + width(version))));
     }
     let end = match wait {
         Some(wait) => format!(" {} s", wait.secs()),
         None if count > 1 => format!(" ×{count}"),
         None => String::new(),
     };
-    let room = wide.saturating_sub(width(&end));
-    let text = cut(&format!("{sign} {name}"), room);
-    let text = format!("{text}{}{end}", " ".repeat(room.saturating_sub(width(&text))));
-    match ground {
-        Some(ground) => canvas.on(x, y, &text, (tint, ground)),
-        None => canvas.put(x, y, &text, tint),
+    let available_width = columns.saturating_sub(width(&end));
+    let text = truncate(&format!("{sign} {name}"), available_width);
+    let text = format!("{text}{}{end}", " ".repeat(available_width.saturating_sub(width(&text))));
+    match background {
+        Some(background) => canvas.draw_on_background(x, y, &text, (tint, background)),
+        None => canvas.draw_text(x, y, &text, tint),
     };
-    if let PodLook::Starts(part) = pod.look {
-        // What is not ready yet is never seen as full.
-        let full = (wide * usize::try_from(part).unwrap_or(0) / 1_000).min(wide.saturating_sub(2));
+    if let PodDisplayState::Starts(part) = pod.look {
+        // Never fill the tile completely before the pod is ready.
+        let full =
+            (columns * usize::try_from(part).unwrap_or(0) / 1_000).min(columns.saturating_sub(2));
         let done: String = text.chars().take(full).collect();
-        canvas.on(x, y, &done, (Tint::Loud, Tint::New));
+        canvas.draw_on_background(x, y, &done, (Tint::Loud, Tint::New));
     }
-    canvas.stands_for((x, y), (wide, 1), &pod.target);
+    canvas.add_target((x, y), (columns, 1), &pod.target);
 }
 
-/// The large sign of what is lost for good.
-fn cross(canvas: &mut Canvas<'_>, at: Place) {
-    big(canvas, at, ["▀▄ ▄▀", "  █  ", "▄▀ ▀▄"], Tint::Lost);
+/// Marks a dead machine.
+fn draw_cross(canvas: &mut PictureCanvas<'_>, rect: CellRect) {
+    draw_large_icon(canvas, rect, ["▀▄ ▄▀", "  █  ", "▄▀ ▀▄"], Tint::Lost);
 }
 
-/// The large sign of what stands still.
-fn pause(canvas: &mut Canvas<'_>, at: Place) {
-    big(canvas, at, ["██ ██", "██ ██", "██ ██"], Tint::Wait);
+/// Marks a frozen machine.
+fn draw_pause_icon(canvas: &mut PictureCanvas<'_>, rect: CellRect) {
+    draw_large_icon(canvas, rect, ["██ ██", "██ ██", "██ ██"], Tint::Wait);
 }
 
-/// Three rows in the middle of the machine's lower half, or at its right where it is narrow.
-fn big(canvas: &mut Canvas<'_>, at: Place, rows: [&str; 3], tint: Tint) {
-    let middle = if at.wide >= 2 * TILE + 2 { at.middle() } else { at.x + at.wide - 5 };
-    let top = (at.y + at.high).saturating_sub(4).max(at.y + 1);
+/// Draws a three-row icon centred in the machine's lower half, or at the right of a narrow machine.
+fn draw_large_icon(canvas: &mut PictureCanvas<'_>, rect: CellRect, rows: [&str; 3], tint: Tint) {
+    let middle =
+        if rect.width >= 2 * TILE_WIDTH + 2 { rect.middle() } else { rect.x + rect.width - 5 };
+    let top = (rect.y + rect.height).saturating_sub(4).max(rect.y + 1);
     for (row, line) in (top..).zip(rows) {
-        canvas.put(middle.saturating_sub(2), row, line, tint);
+        canvas.draw_text(middle.saturating_sub(2), row, line, tint);
     }
 }

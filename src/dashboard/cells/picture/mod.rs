@@ -44,61 +44,63 @@ mod view_frame;
 use crate::dashboard::picture::{Layer, Picture};
 use crate::dashboard::screen_model::Screen;
 
-pub(super) use canvas::Canvas;
-pub(super) use view_frame::{Footer, frame};
+pub(super) use canvas::PictureCanvas;
+pub(super) use view_frame::{Footer, draw_frame};
 
-/// Up to so many machines have pods with names.
-const NAMED_MAX: usize = 6;
-/// On a narrower screen every layer gives way to the machines.
-const LAYER_WIDTH_MIN: usize = 60;
-/// The least room for a picture; below it, words do.
-const LEAST: (usize, usize) = (72, 21);
+/// Pod names are shown for up to this many machines.
+const MAX_DETAILED_MACHINES: usize = 6;
+/// A narrower screen always shows the machines layer.
+const MIN_LAYER_WIDTH: usize = 60;
+/// A smaller screen gets the text fallback.
+const MIN_PICTURE_SIZE: (usize, usize) = (72, 21);
 
 /// Draws a picture into its canvas.
-pub(super) fn draw(canvas: &mut Canvas<'_>, screen: &Screen, picture: &Picture) {
+pub(super) fn draw(canvas: &mut PictureCanvas<'_>, screen: &Screen, picture: &Picture) {
     match picture {
         Picture::Cluster(cluster) => {
-            let frame = view_frame::between(canvas, screen, &cluster.log);
-            let has_room = canvas.width() >= LAYER_WIDTH_MIN
-                && frame.bottom + 1 >= frame.top + component_layout::ROWS_MIN;
+            let frame = view_frame::draw_log_and_get_bounds(canvas, screen, &cluster.log);
+            let has_room = canvas.width() >= MIN_LAYER_WIDTH
+                && frame.bottom + 1 >= frame.top + component_layout::MIN_ROWS;
             match &cluster.layer {
-                Layer::Components(own) if has_room && !canvas.large => {
-                    return component_layout::draw(canvas, frame, cluster, own);
+                Layer::Components(components) if has_room && !canvas.large => {
+                    return component_layout::draw_components(canvas, frame, cluster, components);
                 }
-                Layer::Chains(own) if canvas.width() >= LAYER_WIDTH_MIN => {
-                    return chain_layout::draw(canvas, frame, cluster, own);
+                Layer::Chains(chains) if canvas.width() >= MIN_LAYER_WIDTH => {
+                    return chain_layout::draw_chains(canvas, frame, cluster, chains);
                 }
                 Layer::Machines | Layer::Components(_) | Layer::Chains(_) => {}
             }
             let count = cluster.room();
-            let is_high = canvas.height() >= LEAST.1
-                || count <= NAMED_MAX
+            let is_tall = canvas.height() >= MIN_PICTURE_SIZE.1
+                || count <= MAX_DETAILED_MACHINES
                     && !canvas.large
                     && small_cluster_layout::fits(frame, cluster);
-            let fits = canvas.width() >= LEAST.0 && is_high;
+            let fits = canvas.width() >= MIN_PICTURE_SIZE.0 && is_tall;
             match (fits, count) {
-                (true, 0..=NAMED_MAX) => small_cluster_layout::few(canvas, frame, cluster),
+                (true, 0..=MAX_DETAILED_MACHINES) => {
+                    small_cluster_layout::draw_small_cluster(canvas, frame, cluster)
+                }
                 (true, _) if !cluster.is_crowded() => {
-                    medium_cluster_layout::some(canvas, frame, cluster)
+                    medium_cluster_layout::draw_medium_cluster(canvas, frame, cluster)
                 }
-                (_, count) if count > NAMED_MAX => {
-                    large_cluster_layout::many(canvas, frame, cluster)
+                (_, count) if count > MAX_DETAILED_MACHINES => {
+                    large_cluster_layout::draw_large_cluster(canvas, frame, cluster)
                 }
-                (_, _) => small_screen_fallback::small(canvas, frame, cluster),
+                (_, _) => small_screen_fallback::draw_compact_cluster(canvas, frame, cluster),
             }
         }
-        Picture::Ballot(ballot) => {
-            let frame = view_frame::between(canvas, screen, &ballot.events);
-            raft_election::ballot(canvas, frame, ballot);
+        Picture::Ballot(election) => {
+            let frame = view_frame::draw_log_and_get_bounds(canvas, screen, &election.events);
+            raft_election::draw_election(canvas, frame, election);
         }
-        Picture::Chart(own) => {
+        Picture::Chart(chart) => {
             let bottom = canvas.height().saturating_sub(usize::from(Footer::Tabs.rows()));
-            let frame = view_frame::Frame { top: 2, bottom };
-            chart::chart(canvas, frame, own, screen.strip.as_ref());
+            let frame = view_frame::PictureBounds { top: 2, bottom };
+            chart::draw_chart(canvas, frame, chart, screen.strip.as_ref());
         }
-        Picture::Futures(both) => {
+        Picture::Futures(comparison) => {
             canvas.area.height = canvas.area.height.saturating_sub(Footer::Tabs.rows());
-            branch_timelines::futures(canvas, 3, both);
+            branch_timelines::draw_branch_comparison(canvas, 3, comparison);
         }
     }
 }

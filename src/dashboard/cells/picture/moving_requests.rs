@@ -3,10 +3,10 @@
 use crate::dashboard::color_palette::Tint;
 use crate::observe::Answers;
 
-use super::canvas::Canvas;
+use super::canvas::PictureCanvas;
 
-/// The same number in 0..1000 for the same key: a picture must not depend on a clock.
-fn chance(key: [usize; 4]) -> usize {
+/// Hashes `key` into 0..1000, so that the animation is deterministic.
+fn hash_permille(key: [usize; 4]) -> usize {
     let mut value: u32 = 2_166_136_261;
     for part in key {
         let part = u32::try_from(part % 1_000_003).unwrap_or(0) + 77;
@@ -19,16 +19,15 @@ fn chance(key: [usize; 4]) -> usize {
 /// The dots of a braille cell, from top to bottom, in its left and right column.
 const DOTS: [[u32; 4]; 2] = [[1, 2, 4, 64], [8, 16, 32, 128]];
 
-/// How long a streak is \[dots\].
-const STREAK: usize = 3;
+const STREAK_DOTS: usize = 3;
 
-/// Draws what became of the requests of the last three seconds: more of them make more lanes and
-/// closer streaks, and as many are red as were lost.
-pub(super) fn rain(
-    canvas: &mut Canvas<'_>,
+/// Draws the requests of the last three seconds. A higher rate gives more lanes and denser streaks, and the
+/// share of red streaks is the share of lost requests.
+pub(super) fn draw_request_streaks(
+    canvas: &mut PictureCanvas<'_>,
     middle: usize,
     (top, bottom): (usize, usize),
-    room: usize,
+    available_width: usize,
     answers: Answers,
 ) {
     let rate = usize::try_from(answers.all()).unwrap_or(0).div_ceil(3);
@@ -37,26 +36,28 @@ pub(super) fn rain(
     }
     let lost = usize::try_from(answers.lost).unwrap_or(0) * 1_000;
     let lost = lost / usize::try_from(answers.all()).unwrap_or(1);
-    let lanes = (3 + rate * 2 / 7).min(room.saturating_sub(2));
+    let lanes = (3 + rate * 2 / 7).min(available_width.saturating_sub(2));
     let pitch = 14_usize.saturating_sub(rate / 7).max(6);
     let left = middle.saturating_sub(lanes / 2);
     let tick = usize::try_from(canvas.motion.frame % 1_000_000).unwrap_or(0);
     for lane in 0..lanes {
-        let half = usize::from(chance([middle, lane, 9, 0]) < 500);
-        let shift = chance([middle, lane, 5, 0]) * pitch / 1_000 + tick;
+        let half = usize::from(hash_permille([middle, lane, 9, 0]) < 500);
+        let shift = hash_permille([middle, lane, 5, 0]) * pitch / 1_000 + tick;
         for row in top..bottom {
             let (mut dots, mut red) = (0, false);
             for (dot, bit) in DOTS[half].iter().enumerate() {
-                let place = (row - top) * 4 + dot + shift;
-                let start = chance([middle, lane, place / pitch, 1]) * (pitch - STREAK) / 1_000;
-                if (start..start + STREAK).contains(&(place % pitch)) {
+                let position = (row - top) * 4 + dot + shift;
+                let start = hash_permille([middle, lane, position / pitch, 1])
+                    * (pitch - STREAK_DOTS)
+                    / 1_000;
+                if (start..start + STREAK_DOTS).contains(&(position % pitch)) {
                     dots |= bit;
-                    red |= chance([middle, lane, place / pitch, 3]) < lost;
+                    red |= hash_permille([middle, lane, position / pitch, 3]) < lost;
                 }
             }
             if let Some(sign) = char::from_u32(0x2800 + dots).filter(|_| dots > 0) {
                 let tint = if red { Tint::Lost } else { Tint::Live };
-                canvas.put(left + lane, row, &sign.to_string(), tint);
+                canvas.draw_text(left + lane, row, &sign.to_string(), tint);
             }
         }
     }
@@ -67,9 +68,9 @@ mod tests {
     use super::*;
 
     #[test]
-    fn chance_is_spread_and_repeats() {
-        let sum: usize = (0..1_000).map(|key| chance([key, 1, 2, 3])).sum();
+    fn hash_is_deterministic_and_evenly_distributed() {
+        let sum: usize = (0..1_000).map(|key| hash_permille([key, 1, 2, 3])).sum();
         assert!((400_000..600_000).contains(&sum), "{sum}");
-        assert_eq!(chance([1, 2, 3, 4]), chance([1, 2, 3, 4]));
+        assert_eq!(hash_permille([1, 2, 3, 4]), hash_permille([1, 2, 3, 4]));
     }
 }

@@ -1,83 +1,87 @@
 //! Draws a machine's capacity as the scheduler sees it: a row is a share of its CPU and a pod is as
 //! wide as its request, so the free space is narrower than a pending pod.
 
-use crate::dashboard::cells::styled_line::{cut, width};
+use crate::dashboard::cells::styled_line::{truncate, width};
 use crate::dashboard::color_palette::Tint;
-use crate::dashboard::picture::Node;
+use crate::dashboard::picture::NodeView;
 use crate::narration::number_format;
 use crate::texts::Key as _;
 use crate::texts::dashboard::views::cluster_picture::Label;
 
-use super::canvas::Canvas;
-use super::machine_with_pods::Place;
+use super::canvas::PictureCanvas;
+use super::machine_with_pods::CellRect;
 
-/// Draws the processors of a machine with the pods in them.
-pub(super) fn cores(canvas: &mut Canvas<'_>, at: Place, node: &Node) {
-    let all = usize::try_from(node.cpu).unwrap_or(0).max(1);
-    let rows = all.div_ceil(1_000).clamp(1, at.high.saturating_sub(2).max(1));
-    let step = if at.high >= 7 && rows * 2 < at.high { 2 } else { 1 };
-    // The last row is the machine's frame: where cores would end on it, they begin a row higher.
-    let top = if rows * step + 1 < at.high { step } else { 1 };
-    let wide = at.wide - 2;
-    let cells = rows * wide;
-    let spot = |cell: usize| (at.x + 1 + cell % wide, at.y + top + cell / wide * step);
-    let free = "░".repeat(wide);
+/// Draws a machine's CPU cores, filled by its pods' requests.
+pub(super) fn draw_cpu_requests(canvas: &mut PictureCanvas<'_>, rect: CellRect, node: &NodeView) {
+    let capacity = usize::try_from(node.cpu).unwrap_or(0).max(1);
+    let rows = capacity.div_ceil(1_000).clamp(1, rect.height.saturating_sub(2).max(1));
+    let step = if rect.height >= 7 && rows * 2 < rect.height { 2 } else { 1 };
+    // Start one row higher if the cores would overlap the bottom border.
+    let top = if rows * step + 1 < rect.height { step } else { 1 };
+    let width = rect.width - 2;
+    let cells = rows * width;
+    let position = |cell: usize| (rect.x + 1 + cell % width, rect.y + top + cell / width * step);
+    let free = "░".repeat(width);
     for row in 0..rows {
-        let (x, y) = spot(row * wide);
-        canvas.put(x, y, &free, Tint::Quiet);
-        if top == 2 && rows * 1_000 == all {
+        let (x, y) = position(row * width);
+        canvas.draw_text(x, y, &free, Tint::Quiet);
+        if top == 2 && rows * 1_000 == capacity {
             let core = Label::Core.fill(canvas.lang, &[("number", (row + 1).to_string())]);
-            canvas.put(x + 1, y - 1, &cut(&core, wide - 1), Tint::Quiet);
+            canvas.draw_text(x + 1, y - 1, &truncate(&core, width - 1), Tint::Quiet);
         }
     }
-    caption(canvas, at, node);
-    let named: i64 = node.pods.iter().map(|pod| pod.cpu).sum();
-    // What the system's own pods ask for is taken, too.
-    let system = usize::try_from(node.taken - named).unwrap_or(0);
+    draw_cpu_caption(canvas, rect, node);
+    let requested: i64 = node.pods.iter().map(|pod| pod.cpu).sum();
+    // Include the requests of system pods.
+    let system = usize::try_from(node.taken - requested).unwrap_or(0);
     let mut used = system;
-    for cell in 0..system * cells / all {
-        let (x, y) = spot(cell);
-        canvas.on(x, y, " ", (Tint::Quiet, Tint::Band));
+    for cell in 0..system * cells / capacity {
+        let (x, y) = position(cell);
+        canvas.draw_on_background(x, y, " ", (Tint::Quiet, Tint::Band));
     }
     for pod in &node.pods {
         let (from, to) = (used, used + usize::try_from(pod.cpu).unwrap_or(0));
         used = to;
-        let (mut cell, end) = (from * cells / all, (to * cells / all).min(cells));
-        // A pod that does not end in its row goes on in the next one.
-        // Its name stands in the longer part.
-        let first = end.min((cell / wide + 1) * wide) - cell;
-        let named = if first * 2 >= end - cell { cell } else { cell + first };
+        let (mut cell, end) = (from * cells / capacity, (to * cells / capacity).min(cells));
+        // A pod can wrap onto the next row. Its name goes in the longer part.
+        let first = end.min((cell / width + 1) * width) - cell;
+        let name_cell = if first * 2 >= end - cell { cell } else { cell + first };
         while cell < end {
-            let stop = end.min((cell / wide + 1) * wide);
-            let (x, y) = spot(cell);
-            let long = stop - cell;
-            let text = label(if cell == named { &pod.name } else { "" }, long);
-            canvas.on(x, y, &text, (Tint::Text, Tint::Pod));
-            canvas.on(x, y, "▏", (Tint::Node, Tint::Pod));
-            canvas.stands_for((x, y), (long, 1), &pod.target);
+            let stop = end.min((cell / width + 1) * width);
+            let (x, y) = position(cell);
+            let length = stop - cell;
+            let text = pad_label(if cell == name_cell { &pod.name } else { "" }, length);
+            canvas.draw_on_background(x, y, &text, (Tint::Text, Tint::Pod));
+            canvas.draw_on_background(x, y, "▏", (Tint::Node, Tint::Pod));
+            canvas.add_target((x, y), (length, 1), &pod.target);
             cell = stop;
         }
     }
 }
 
-/// What the rows are, beside the machine's name; in as many words as there is room for.
-fn caption(canvas: &mut Canvas<'_>, at: Place, node: &Node) {
+/// Draws the longest caption that fits beside the machine's name.
+fn draw_cpu_caption(canvas: &mut PictureCanvas<'_>, rect: CellRect, node: &NodeView) {
     let lang = canvas.lang;
     let free = [("free", number_format::cores(lang, (node.cpu - node.taken).max(0)))];
-    // The name's row says that a machine is cordoned; the words then stand below.
+    // A cordoned node's label fills the name row, so the caption goes at the bottom.
     let (y, taken) =
-        if node.cordoned { (at.y + at.high - 1, 2) } else { (at.y, width(&node.name) + 4) };
-    let words = [Label::CoresFree, Label::CpuFree, Label::Cpu];
-    let words = words.map(|key| format!("{} ", key.fill(lang, &free)));
-    let fits = words.iter().find(|text| taken + width(text) < at.wide);
+        if node.cordoned { (rect.y + rect.height - 1, 2) } else { (rect.y, width(&node.name) + 4) };
+    let captions = [Label::CoresFree, Label::CpuFree, Label::Cpu];
+    let captions = captions.map(|key| format!("{} ", key.fill(lang, &free)));
+    let fits = captions.iter().find(|text| taken + width(text) < rect.width);
     match fits {
-        Some(text) => canvas.put(at.x + taken, y, text, Tint::Quiet),
-        None => canvas.put(at.x + 1, at.y + at.high - 1, &cut(&words[2], at.wide - 2), Tint::Quiet),
+        Some(text) => canvas.draw_text(rect.x + taken, y, text, Tint::Quiet),
+        None => canvas.draw_text(
+            rect.x + 1,
+            rect.y + rect.height - 1,
+            &truncate(&captions[2], rect.width - 2),
+            Tint::Quiet,
+        ),
     };
 }
 
-/// A name with a gap before it.
-fn label(name: &str, long: usize) -> String {
-    let text = cut(&format!(" {name}"), long);
-    format!("{text}{}", " ".repeat(long.saturating_sub(width(&text))))
+/// Adds a leading space, then truncates or pads to `length`.
+fn pad_label(name: &str, length: usize) -> String {
+    let text = truncate(&format!(" {name}"), length);
+    format!("{text}{}", " ".repeat(length.saturating_sub(width(&text))))
 }

@@ -1,203 +1,250 @@
 //! The layout for one to six machines, which names every pod.
 
 use crate::dashboard::color_palette::Tint;
-use crate::dashboard::picture::{Cluster, Fault, Lack, Member, Shut, Standing};
+use crate::dashboard::picture::{
+    ClusterPicture, EtcdMemberState, EtcdMemberView, MachineFault, PendingReason, WriteOutage,
+};
 use crate::texts::Key as _;
 use crate::texts::dashboard::views::cluster_picture::Label;
 
 use super::administrator_knowledge;
-use super::api_server_connections::ways;
-use super::canvas::Canvas;
-use super::machine_with_pods::{Place, machine};
-use super::moving_requests::rain;
-use super::reported_node_status::{band, countdown, node, sign};
-use super::request_routes::{client_rows, clients};
-use super::view_frame::Frame;
+use super::api_server_connections::draw_connections;
+use super::canvas::PictureCanvas;
+use super::machine_with_pods::{CellRect, draw_machine};
+use super::moving_requests::draw_request_streaks;
+use super::reported_node_status::{
+    draw_countdown, draw_node_status, draw_status_band, member_icon,
+};
+use super::request_routes::{client_rows, draw_clients};
+use super::view_frame::PictureBounds;
 
-/// The rows of the layers.
+/// The row at which each layer starts.
 #[derive(Clone, Copy, Debug)]
-struct Rows {
-    /// The members' boxes, where there is room for them.
+struct LayerRows {
+    /// `None` if the etcd members' boxes don't fit.
     etcd: Option<usize>,
-    /// The way of the writes.
-    lid: usize,
+    /// The connection between the API server and etcd.
+    write_path: usize,
     band: usize,
     wire: usize,
     node: usize,
-    deep: usize,
-    rain: usize,
-    people: usize,
+    node_height: usize,
+    requests: usize,
+    client_row: usize,
 }
 
-/// The rows between the sentences and the axis of time.
-fn rows(frame: Frame, clients: usize) -> Rows {
-    let (served, people) = (clients > 0, frame.bottom - clients.max(1));
-    let high = frame.bottom - frame.top;
-    if high >= 22 {
-        // A tall screen gives its rows to the machines first.
-        let more = high - 22;
-        // Without customers their rows are the machines', too.
-        let deep = if served { 7 + more.min(4) } else { 7 + (more + 3).min(9) };
+/// Divides the rows between the headline and the time axis.
+fn layout_rows(frame: PictureBounds, clients: usize) -> LayerRows {
+    let (served, client_row) = (clients > 0, frame.bottom - clients.max(1));
+    let height = frame.bottom - frame.top;
+    if height >= 22 {
+        // Extra rows go to the machines first.
+        let more = height - 22;
+        // Without clients, the machines also get their rows.
+        let node_height = if served { 7 + more.min(4) } else { 7 + (more + 3).min(9) };
         let etcd = frame.top;
         let node = etcd + 10;
-        let rain = node + deep;
-        Rows {
+        let requests = node + node_height;
+        LayerRows {
             etcd: Some(etcd),
-            lid: etcd + 3,
+            write_path: etcd + 3,
             band: etcd + 4,
             wire: etcd + 7,
             node,
-            deep,
-            rain,
-            people,
+            node_height,
+            requests,
+            client_row,
         }
     } else {
-        let lid = frame.top - 1;
-        // Beside a lesson the ways shrink before the machines do.
-        let node = lid + if people >= lid + 10 { 6 } else { 5 };
-        let left = people.saturating_sub(node);
-        // Without customers their rows are the machines'.
-        let rain =
+        let write_path = frame.top - 1;
+        // Beside a lesson, shrink the connections before the machines.
+        let node = write_path + if client_row >= write_path + 10 { 6 } else { 5 };
+        let left = client_row.saturating_sub(node);
+        // Without clients, the machines get their rows.
+        let requests =
             if served { (4 - clients).min(left.saturating_sub(5)) } else { left.saturating_sub(9) };
-        let deep = left - rain;
-        Rows {
+        let node_height = left - requests;
+        LayerRows {
             etcd: None,
-            lid,
-            band: lid + 1,
-            wire: lid + 4,
+            write_path,
+            band: write_path + 1,
+            wire: write_path + 4,
             node,
-            deep,
-            rain: node + deep,
-            people,
+            node_height,
+            requests: node + node_height,
+            client_row,
         }
     }
 }
 
-/// The left edge and the width of each machine, in the order of the nodes; a wider gap separates zones. Who has not
-/// registered yet has a place already.
-pub(super) fn columns(width: usize, cluster: &Cluster) -> Vec<(usize, usize)> {
+/// Returns each machine's left edge and width, with a wider gap between zones. Space is reserved for nodes
+/// that have not registered yet.
+pub(super) fn machine_columns(
+    screen_width: usize,
+    cluster: &ClusterPicture,
+) -> Vec<(usize, usize)> {
     let count = cluster.room().max(1);
-    let gap = if width >= 100 { 4 } else { 2 };
+    let gap = if screen_width >= 100 { 4 } else { 2 };
     let zones = cluster.zones.len().max(1);
     let gaps = gap * (count - 1) + 4 * (zones - 1);
-    let wide = (width.saturating_sub(8 + gaps) / count).clamp(8, 34);
-    let mut x = width.saturating_sub(wide * count + gaps) / 2;
-    let mut places = Vec::new();
+    let width = (screen_width.saturating_sub(8 + gaps) / count).clamp(8, 34);
+    let mut x = screen_width.saturating_sub(width * count + gaps) / 2;
+    let mut columns = Vec::new();
     for zone in &cluster.zones {
-        let places_of = zone.nodes.iter().map(|node| x + node.place * (wide + gap));
-        places.extend(places_of.map(|x| (x, wide)));
-        x += zone.room * (wide + gap) + 4;
+        let offsets = zone.nodes.iter().map(|node| x + node.place * (width + gap));
+        columns.extend(offsets.map(|x| (x, width)));
+        x += zone.room * (width + gap) + 4;
     }
-    places
+    columns
 }
 
-/// Whether the band, one row of ways, low machines and the clients have room.
-pub(super) fn fits(frame: Frame, cluster: &Cluster) -> bool {
+/// Whether the status band, one row of connections, minimal machines and the clients fit.
+pub(super) fn fits(frame: PictureBounds, cluster: &ClusterPicture) -> bool {
     frame.bottom >= frame.top + 8 + client_rows(cluster).max(1)
 }
 
-pub(super) fn few(canvas: &mut Canvas<'_>, frame: Frame, cluster: &Cluster) {
-    let rows = rows(frame, client_rows(cluster));
-    let place = |(x, wide)| Place { x, y: rows.node, wide, high: rows.deep };
-    let places: Vec<Place> = columns(canvas.width(), cluster).into_iter().map(place).collect();
+pub(super) fn draw_small_cluster(
+    canvas: &mut PictureCanvas<'_>,
+    frame: PictureBounds,
+    cluster: &ClusterPicture,
+) {
+    let rows = layout_rows(frame, client_rows(cluster));
+    let to_rect = |(x, width)| CellRect { x, y: rows.node, width, height: rows.node_height };
+    let rects: Vec<CellRect> =
+        machine_columns(canvas.width(), cluster).into_iter().map(to_rect).collect();
     if let Some(person) = &cluster.person {
         if let Some(y) = rows.etcd {
-            administrator_knowledge::above(canvas, y, person);
+            administrator_knowledge::draw_administrator(canvas, y, person);
         }
-        administrator_knowledge::band(canvas, rows.band, person, rows.etcd.is_some());
-        administrator_knowledge::belief(canvas, rows.band + 1, (cluster, person), &places);
+        administrator_knowledge::draw_knowledge_band(
+            canvas,
+            rows.band,
+            person,
+            rows.etcd.is_some(),
+        );
+        administrator_knowledge::draw_all_knowledge(
+            canvas,
+            rows.band + 1,
+            (cluster, person),
+            &rects,
+        );
     } else {
-        believed(canvas, rows, cluster, &places);
+        draw_reported_state(canvas, rows, cluster, &rects);
     }
-    // No wire goes through the word.
-    if rows.etcd.is_some() && cluster.waiting.is_empty() && !places.is_empty() {
-        // A stopped program sits on its machine, in the same row.
+    // Draw the label last, so that no wire crosses it.
+    if rows.etcd.is_some() && cluster.waiting.is_empty() && !rects.is_empty() {
+        // The marker of a stopped component uses the same row.
         let first = cluster.nodes().next().and_then(|node| node.fault);
-        let is_taken =
-            first.is_some_and(|own| !matches!(own, Fault::Dead | Fault::Frozen | Fault::Cut));
-        canvas.put(
+        let is_taken = first.is_some_and(|fault| {
+            !matches!(fault, MachineFault::Dead | MachineFault::Frozen | MachineFault::Cut)
+        });
+        canvas.draw_text(
             4,
             rows.node - 1 - usize::from(is_taken),
             Label::True.text(canvas.lang),
             Tint::Quiet,
         );
     }
-    // Where a pod finds no room, the machines show their room.
-    let room = cluster.waiting.iter().any(|pod| pod.lack == Lack::Cpu);
-    for (one, place) in cluster.nodes().zip(&places) {
-        machine(canvas, *place, (cluster, one), (room, 0));
+    // Show CPU requests if a pod is pending for lack of CPU.
+    let shows_requests = cluster.waiting.iter().any(|pod| pod.lack == PendingReason::Cpu);
+    for (node, rect) in cluster.nodes().zip(&rects) {
+        draw_machine(canvas, *rect, (cluster, node), (shows_requests, 0));
         if cluster.customers.is_some() {
-            let wide = place.wide;
-            rain(canvas, place.middle(), (rows.rain, rows.people), wide, one.answers);
-            // Where customers are cut off too, the cut stands on their side as well.
-            if one.fault == Some(Fault::Cut) && one.answers.lost > 0 {
-                let word = Label::Cut.text(canvas.lang);
-                canvas.barrier((place.x, rows.rain), wide, "✂", word);
+            let width = rect.width;
+            draw_request_streaks(
+                canvas,
+                rect.middle(),
+                (rows.requests, rows.client_row),
+                width,
+                node.answers,
+            );
+            // If clients are also partitioned, draw the barrier on their side too.
+            if node.fault == Some(MachineFault::Cut) && node.answers.lost > 0 {
+                let label = Label::Cut.text(canvas.lang);
+                canvas.draw_barrier((rect.x, rows.requests), width, "✂", label);
             }
         }
     }
-    clients(canvas, frame.bottom, cluster);
+    draw_clients(canvas, frame.bottom, cluster);
 }
 
-/// What Kubernetes has written down, and how it hears of its machines.
-fn believed(canvas: &mut Canvas<'_>, rows: Rows, cluster: &Cluster, places: &[Place]) {
+/// Draws etcd, the reported node statuses and the connections to the machines.
+fn draw_reported_state(
+    canvas: &mut PictureCanvas<'_>,
+    rows: LayerRows,
+    cluster: &ClusterPicture,
+    rects: &[CellRect],
+) {
     if let Some(y) = rows.etcd {
-        members(canvas, (y, rows.lid), &cluster.etcd);
+        draw_etcd_members(canvas, (y, rows.write_path), &cluster.etcd);
     }
-    band(canvas, rows.band, cluster, rows.etcd.is_none());
-    lid(canvas, rows.lid, cluster.shut);
-    for (one, place) in cluster.nodes().zip(places) {
-        let room = place.wide - 4;
-        node(canvas, (place.x + 2, rows.band + 1), (room, room), one);
-        countdown(canvas, (place.x + 2, rows.band + 2), room, cluster, one);
+    draw_status_band(canvas, rows.band, cluster, rows.etcd.is_none());
+    draw_write_barrier(canvas, rows.write_path, cluster.shut);
+    for (node, rect) in cluster.nodes().zip(rects) {
+        let available_width = rect.width - 4;
+        draw_node_status(
+            canvas,
+            (rect.x + 2, rows.band + 1),
+            (available_width, available_width),
+            node,
+        );
+        draw_countdown(canvas, (rect.x + 2, rows.band + 2), available_width, cluster, node);
     }
-    ways(canvas, rows.wire, cluster, places);
+    draw_connections(canvas, rows.wire, cluster, rects);
 }
 
-/// Nothing can be written: the way between memory and belief is closed.
-pub(super) fn lid(canvas: &mut Canvas<'_>, y: usize, shut: Option<Shut>) {
-    let key = match shut {
+/// Draws a barrier between etcd and the status band while writes fail.
+pub(super) fn draw_write_barrier(
+    canvas: &mut PictureCanvas<'_>,
+    y: usize,
+    outage: Option<WriteOutage>,
+) {
+    let key = match outage {
         None => return,
-        Some(Shut::NoLeader) => Label::NoLeader,
-        Some(Shut::NoMajority) => Label::NoMajority,
-        Some(Shut::NoApi) => Label::NoApi,
-        Some(Shut::NoSpace) => Label::NoSpace,
+        Some(WriteOutage::NoLeader) => Label::NoLeader,
+        Some(WriteOutage::NoMajority) => Label::NoMajority,
+        Some(WriteOutage::NoApi) => Label::NoApi,
+        Some(WriteOutage::NoSpace) => Label::NoSpace,
     };
-    let wide = canvas.width().saturating_sub(4);
-    canvas.barrier((2, y), wide, "✖", key.text(canvas.lang));
+    let width = canvas.width().saturating_sub(4);
+    canvas.draw_barrier((2, y), width, "✖", key.text(canvas.lang));
 }
 
-/// The members of etcd in their boxes; the leader's way leads down.
-fn members(canvas: &mut Canvas<'_>, (y, way): (usize, usize), members: &[Member]) {
+/// Draws a box for each member, and a connection down from the leader.
+fn draw_etcd_members(
+    canvas: &mut PictureCanvas<'_>,
+    (y, link_row): (usize, usize),
+    members: &[EtcdMemberView],
+) {
     let count = members.len().max(1);
-    let width = canvas.width();
-    let wide = (width.saturating_sub(4) / count).saturating_sub(4).clamp(10, 26);
-    let mut x = width.saturating_sub((wide + 4) * count - 4) / 2;
+    let screen_width = canvas.width();
+    let width = (screen_width.saturating_sub(4) / count).saturating_sub(4).clamp(10, 26);
+    let mut x = screen_width.saturating_sub((width + 4) * count - 4) / 2;
     for member in members {
-        let (mark, tint) = sign(member.standing);
+        let (mark, tint) = member_icon(member.standing);
         let (key, edge) = match member.standing {
-            Standing::Leader => (Label::Leader, Tint::Rest),
-            Standing::Follower => (Label::Follower, Tint::Rest),
-            Standing::Learner => (Label::Learner, Tint::Rest),
-            Standing::Removed => (Label::Removed, Tint::Quiet),
-            Standing::Candidate => (Label::Candidate, Tint::Wait),
-            Standing::Dead => (Label::Dead, Tint::Lost),
-            Standing::Frozen => (Label::Frozen, Tint::Wait),
+            EtcdMemberState::Leader => (Label::Leader, Tint::Rest),
+            EtcdMemberState::Follower => (Label::Follower, Tint::Rest),
+            EtcdMemberState::Learner => (Label::Learner, Tint::Rest),
+            EtcdMemberState::Removed => (Label::Removed, Tint::Quiet),
+            EtcdMemberState::Candidate => (Label::Candidate, Tint::Wait),
+            EtcdMemberState::Dead => (Label::Dead, Tint::Lost),
+            EtcdMemberState::Frozen => (Label::Frozen, Tint::Wait),
         };
         let edge = if member.is_cut { Tint::Wait } else { edge };
         let broken = member.standing.is_down() || member.is_cut;
-        canvas.frame((x, y), (wide, 3), edge, broken);
-        canvas.put(x + 2, y, &format!(" {} ", member.name), Tint::Text);
-        canvas.put(x + 2, y + 1, &format!("{mark} {}", key.text(canvas.lang)), tint);
-        canvas.stands_for((x + 3, y), (member.name.chars().count(), 1), &member.target);
+        canvas.draw_border((x, y), (width, 3), edge, broken);
+        canvas.draw_text(x + 2, y, &format!(" {} ", member.name), Tint::Text);
+        canvas.draw_text(x + 2, y + 1, &format!("{mark} {}", key.text(canvas.lang)), tint);
+        canvas.add_target((x + 3, y), (member.name.chars().count(), 1), &member.target);
         if member.is_cut {
-            canvas.barrier((x, y + 2), wide, "✂", Label::Cut.text(canvas.lang));
+            canvas.draw_barrier((x, y + 2), width, "✂", Label::Cut.text(canvas.lang));
         } else if member.is_slow && !broken {
-            canvas.barrier((x, y + 2), wide, "▲", Label::SlowDisk.text(canvas.lang));
+            canvas.draw_barrier((x, y + 2), width, "▲", Label::SlowDisk.text(canvas.lang));
         }
-        if member.standing == Standing::Leader && !member.is_cut {
-            canvas.put(x + wide / 2, way, "┃", Tint::Live);
+        if member.standing == EtcdMemberState::Leader && !member.is_cut {
+            canvas.draw_text(x + width / 2, link_row, "┃", Tint::Live);
         }
-        x += wide + 4;
+        x += width + 4;
     }
 }

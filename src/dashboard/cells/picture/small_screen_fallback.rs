@@ -2,52 +2,61 @@
 
 use crate::dashboard::cells::styled_line::width;
 use crate::dashboard::color_palette::Tint;
-use crate::dashboard::picture::{Cluster, Fault};
+use crate::dashboard::picture::{ClusterPicture, MachineFault};
 use crate::texts::Key as _;
 
 use super::administrator_knowledge;
-use super::canvas::Canvas;
-use super::reported_node_status::{countdown, node};
-use super::request_routes::{client_rows, clients};
-use super::view_frame::Frame;
+use super::canvas::PictureCanvas;
+use super::reported_node_status::{draw_countdown, draw_node_status};
+use super::request_routes::{client_rows, draw_clients};
+use super::view_frame::PictureBounds;
 
-/// The least width of a node.
-const LEAST: usize = 24;
+const MIN_NODE_WIDTH: usize = 24;
 
-/// Nodes side by side with their state; what is true stands in a word below.
-pub(super) fn small(canvas: &mut Canvas<'_>, frame: Frame, cluster: &Cluster) {
-    let across = (canvas.width().saturating_sub(2) / (LEAST + 2)).max(1);
-    let wide = canvas.width().saturating_sub(2) / across - 2;
-    let people = client_rows(cluster);
+/// Draws each node's reported status, with its actual state in one word below.
+pub(super) fn draw_compact_cluster(
+    canvas: &mut PictureCanvas<'_>,
+    frame: PictureBounds,
+    cluster: &ClusterPicture,
+) {
+    let per_row = (canvas.width().saturating_sub(2) / (MIN_NODE_WIDTH + 2)).max(1);
+    let node_width = canvas.width().saturating_sub(2) / per_row - 2;
+    let client_height = client_rows(cluster);
     let before = cluster.zones.iter().scan(0, |sum, zone| {
         *sum += zone.room;
         Some(*sum - zone.room)
     });
     let zones = cluster.zones.iter().zip(before);
-    let places = zones.flat_map(|(zone, before)| zone.nodes.iter().map(move |one| (before, one)));
-    for (before, one) in places {
-        let number = before + one.place;
-        let (x, y) = (2 + number % across * (wide + 2), frame.top - 1 + number / across * 2);
-        if y + 1 + people >= frame.bottom {
+    let nodes = zones.flat_map(|(zone, before)| zone.nodes.iter().map(move |node| (before, node)));
+    for (before, node) in nodes {
+        let number = before + node.place;
+        let (x, y) =
+            (2 + number % per_row * (node_width + 2), frame.top - 1 + number / per_row * 2);
+        if y + 1 + client_height >= frame.bottom {
             break;
         }
-        let word = one.label().map(|own| format!(" {} ", own.text(canvas.lang)));
-        let word = word.unwrap_or_default();
+        let label = node.label().map(|label| format!(" {} ", label.text(canvas.lang)));
+        let label = label.unwrap_or_default();
         match &cluster.person {
             Some(person) => {
-                let knows = person.knows.get(number).cloned().unwrap_or_default();
-                administrator_knowledge::node(canvas, (x, y), wide, (one, &knows));
+                let knowledge = person.knows.get(number).cloned().unwrap_or_default();
+                administrator_knowledge::draw_node_knowledge(
+                    canvas,
+                    (x, y),
+                    node_width,
+                    (node, &knowledge),
+                );
             }
             None => {
-                let below = wide.saturating_sub(width(&word));
-                node(canvas, (x, y), (wide, below), one);
-                countdown(canvas, (x, y + 1), below, cluster, one);
+                let below = node_width.saturating_sub(width(&label));
+                draw_node_status(canvas, (x, y), (node_width, below), node);
+                draw_countdown(canvas, (x, y + 1), below, cluster, node);
             }
         }
-        if let Some(fault) = one.fault {
-            let tint = if fault == Fault::Dead { Tint::Lost } else { Tint::Wait };
-            canvas.put(x + wide.saturating_sub(width(&word)), y + 1, &word, tint);
+        if let Some(fault) = node.fault {
+            let tint = if fault == MachineFault::Dead { Tint::Lost } else { Tint::Wait };
+            canvas.draw_text(x + node_width.saturating_sub(width(&label)), y + 1, &label, tint);
         }
     }
-    clients(canvas, frame.bottom, cluster);
+    draw_clients(canvas, frame.bottom, cluster);
 }

@@ -1,118 +1,123 @@
 //! Draws the time axis below every view: answered requests above it, lost ones below it, and the
 //! unplayed future to the right.
 
-use crate::dashboard::cells::timeline_strip::{self, Track, place};
+use crate::dashboard::cells::timeline_strip::{self, AxisRange, column_at};
 use crate::dashboard::color_palette::Tint;
-use crate::dashboard::screen_model::Strip;
+use crate::dashboard::screen_model::TimelineStrip;
 use crate::kernel::{SimTime, Span};
 use crate::observe::Answers;
 use crate::texts::Key as _;
 use crate::texts::dashboard::views::cluster_picture::Label;
 
-use super::canvas::Canvas;
+use super::canvas::PictureCanvas;
 use super::view_frame::Footer;
 
-/// The axis in rows of its own: answered, time, lost, names of what happened.
+/// One row each for answered requests, the axis, lost requests and mark labels.
 pub(super) const ROWS: usize = 4;
 
-/// Draws the axis in row `y`, and around it what the footer has rows for; gives where time stands.
-pub(super) fn history(
-    canvas: &mut Canvas<'_>,
+/// Draws the axis in row `y`, plus the rows that `footer` includes. Returns the axis's column range.
+pub(super) fn draw_timeline(
+    canvas: &mut PictureCanvas<'_>,
     (y, footer): (usize, Footer),
-    strip: &Strip,
+    strip: &TimelineStrip,
     seconds: &[Answers],
-) -> Track {
+) -> AxisRange {
     let end = strip.end_words(canvas.lang);
-    let from = if seconds.iter().any(|one| one.all() > 0) { 11 } else { 4 };
+    let from = if seconds.iter().any(|counts| counts.all() > 0) { 11 } else { 4 };
     let tail = crate::dashboard::cells::styled_line::width(&end) + 4;
-    let track = Track { from, width: canvas.width().saturating_sub(from + tail).max(8) };
+    let track = AxisRange { from, width: canvas.width().saturating_sub(from + tail).max(8) };
     if footer != Footer::Axis {
-        let above = y.checked_sub(1).filter(|_| footer == Footer::Whole);
-        requests(canvas, (above, y + 1), track, (strip, seconds));
+        let above = y.checked_sub(1).filter(|_| footer == Footer::Full);
+        draw_request_bars(canvas, (above, y + 1), track, (strip, seconds));
     }
-    axis(canvas, y, track, strip);
-    canvas.put(track.from + track.width + 2, y, &end, Tint::Quiet);
-    let names = timeline_strip::names(&Strip { known: strip.now, ..strip.clone() }, track);
-    let letters: String = names.bits.iter().map(|bit| bit.text.as_str()).collect();
-    let indent = letters.len() - letters.trim_start().len();
-    canvas.put(indent, y + if footer == Footer::Axis { 1 } else { 2 }, letters.trim(), Tint::Quiet);
+    draw_axis(canvas, y, track, strip);
+    canvas.draw_text(track.from + track.width + 2, y, &end, Tint::Quiet);
+    let names =
+        timeline_strip::label_line(&TimelineStrip { known: strip.now, ..strip.clone() }, track);
+    let text: String = names.spans.iter().map(|span| span.text.as_str()).collect();
+    let indent = text.len() - text.trim_start().len();
+    canvas.draw_text(
+        indent,
+        y + if footer == Footer::Axis { 1 } else { 2 },
+        text.trim(),
+        Tint::Quiet,
+    );
     track
 }
 
-/// Eight heights.
-const HEIGHTS: [&str; 8] = ["▁", "▂", "▃", "▄", "▅", "▆", "▇", "█"];
+const BAR_SYMBOLS: [&str; 8] = ["▁", "▂", "▃", "▄", "▅", "▆", "▇", "█"];
 
-fn requests(
-    canvas: &mut Canvas<'_>,
+fn draw_request_bars(
+    canvas: &mut PictureCanvas<'_>,
     (above, below): (Option<usize>, usize),
-    track: Track,
-    (strip, seconds): (&Strip, &[Answers]),
+    track: AxisRange,
+    (strip, seconds): (&TimelineStrip, &[Answers]),
 ) {
     let label = |key: Label| key.text(canvas.lang);
     let (served, lost) = (label(Label::AnsweredRate), label(Label::LostRate));
-    let most = seconds.iter().map(|one| one.all()).max().unwrap_or(0).max(1);
-    if let Some(y) = above.filter(|_| seconds.iter().any(|one| one.served > 0)) {
-        canvas.put(2, y, served, Tint::Quiet);
+    let max = seconds.iter().map(|counts| counts.all()).max().unwrap_or(0).max(1);
+    if let Some(y) = above.filter(|_| seconds.iter().any(|counts| counts.served > 0)) {
+        canvas.draw_text(2, y, served, Tint::Quiet);
     }
-    if seconds.iter().any(|one| one.lost > 0) {
-        canvas.put(2, below, lost, Tint::Lost);
+    if seconds.iter().any(|counts| counts.lost > 0) {
+        canvas.draw_text(2, below, lost, Tint::Lost);
     }
-    let columns = columns(track, (strip, seconds));
-    // Where a second is wider than a column, it fills all of them.
-    let fills = per_column(strip, track) < 1_000;
+    let columns = peaks_per_column(track, (strip, seconds));
+    // A second that spans several columns fills all of them.
+    let fills = millis_per_column(strip, track) < 1_000;
     let mut before = Answers::default();
-    for (column, found) in columns.into_iter().enumerate().take(place(strip.now, strip, track) + 1)
+    for (column, peak) in
+        columns.into_iter().enumerate().take(column_at(strip.now, strip, track) + 1)
     {
-        let answers = found.unwrap_or(if fills { before } else { Answers::default() });
+        let answers = peak.unwrap_or(if fills { before } else { Answers::default() });
         before = answers;
         if let Some(y) = above.filter(|_| answers.served > 0) {
-            let height = usize::try_from(answers.served * 7 / most).unwrap_or(7).min(7);
-            canvas.put(track.from + column, y, HEIGHTS[height], Tint::Lit);
+            let height = usize::try_from(answers.served * 7 / max).unwrap_or(7).min(7);
+            canvas.draw_text(track.from + column, y, BAR_SYMBOLS[height], Tint::Lit);
         }
         if answers.lost > 0 {
-            let sign = if answers.lost * 2 > most { "█" } else { "▀" };
-            canvas.put(track.from + column, below, sign, Tint::Lost);
+            let sign = if answers.lost * 2 > max { "█" } else { "▀" };
+            canvas.draw_text(track.from + column, below, sign, Tint::Lost);
         }
     }
 }
 
-/// The busiest second of each column: a short loss must not vanish among others.
-pub(super) fn columns(
-    track: Track,
-    (strip, seconds): (&Strip, &[Answers]),
+/// Uses each column's maximum, so that a short burst of losses stays visible.
+pub(super) fn peaks_per_column(
+    track: AxisRange,
+    (strip, seconds): (&TimelineStrip, &[Answers]),
 ) -> Vec<Option<Answers>> {
     let mut columns = vec![None; track.width];
     for (second, answers) in (0..).zip(seconds) {
-        // The present second is not over: what it answered so far is no dip.
+        // Skip the incomplete current second, which would look like a dip.
         let served = if second == strip.now.as_secs() { 0 } else { answers.served };
         if second == strip.now.as_secs() && answers.lost == 0 {
             continue;
         }
-        let at = place(SimTime::ZERO + Span::secs(second), strip, track);
+        let at = column_at(SimTime::ZERO + Span::secs(second), strip, track);
         if let Some(column) = columns.get_mut(at) {
-            let most: &mut Answers = column.get_or_insert_default();
-            most.served = most.served.max(served);
-            most.lost = most.lost.max(answers.lost);
+            let max: &mut Answers = column.get_or_insert_default();
+            max.served = max.served.max(served);
+            max.lost = max.lost.max(answers.lost);
         }
     }
     columns
 }
 
-/// Thousandths of a second that a column stands for.
-fn per_column(strip: &Strip, track: Track) -> u64 {
+fn millis_per_column(strip: &TimelineStrip, track: AxisRange) -> u64 {
     let columns = u64::try_from(track.width).unwrap_or(1).max(1);
     strip.end.as_nanos() / 1_000_000 / columns
 }
 
-/// What lies ahead has neither signs nor names: they would answer before anybody asked.
-fn axis(canvas: &mut Canvas<'_>, y: usize, track: Track, strip: &Strip) {
-    let now = place(strip.now, strip, track);
-    canvas.put(track.from, y, &"━".repeat(now), Tint::Quiet);
+/// Future marks are hidden, because they would reveal the answer to a prediction.
+fn draw_axis(canvas: &mut PictureCanvas<'_>, y: usize, track: AxisRange, strip: &TimelineStrip) {
+    let now = column_at(strip.now, strip, track);
+    canvas.draw_text(track.from, y, &"━".repeat(now), Tint::Quiet);
     for column in (now + 2..track.width).step_by(2) {
-        canvas.put(track.from + column, y, "·", Tint::Rest);
+        canvas.draw_text(track.from + column, y, "·", Tint::Rest);
     }
     for mark in strip.marks.iter().filter(|mark| mark.at <= strip.now) {
-        canvas.put(track.from + place(mark.at, strip, track), y, "◆", Tint::Text);
+        canvas.draw_text(track.from + column_at(mark.at, strip, track), y, "◆", Tint::Text);
     }
-    canvas.put(track.from + now, y, "◉", Tint::Loud);
+    canvas.draw_text(track.from + now, y, "◉", Tint::Loud);
 }

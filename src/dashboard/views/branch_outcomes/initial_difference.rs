@@ -11,97 +11,100 @@ use crate::texts::Key as _;
 use crate::texts::Lang;
 use crate::texts::dashboard::views::compare::Turn as W;
 
-/// A difference at the beginning: in a sentence, and in a word for each side.
+/// One difference in the inputs, with a summary and a short note for each branch.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub(super) struct Turn {
-    pub(super) says: String,
+pub(super) struct BranchDifference {
+    pub(super) summary: String,
     pub(super) notes: [String; 2],
 }
 
-/// Everything that the second run has otherwise than the first.
-pub(super) fn turns(first: &Run, second: &Run, lang: Lang) -> Vec<Turn> {
-    let mut turns = flags(first, second, lang);
-    turns.extend(steps(first, second, lang));
-    turns.extend(deeds(first, second, lang));
+/// All differences between the inputs of two runs.
+pub(super) fn branch_differences(first: &Run, second: &Run, lang: Lang) -> Vec<BranchDifference> {
+    let mut differences = flag_differences(first, second, lang);
+    differences.extend(step_differences(first, second, lang));
+    differences.extend(user_action_differences(first, second, lang));
     let seeds = [first, second].map(|run| run.sim().seed().to_string());
     if seeds[0] != seeds[1] {
         let args = [("old", seeds[0].as_str()), ("new", seeds[1].as_str())];
-        turns.push(Turn {
-            says: W::Seed.fill(lang, &args),
+        differences.push(BranchDifference {
+            summary: W::Seed.fill(lang, &args),
             notes: seeds.map(|seed| W::SeedNote.fill(lang, &[("seed", seed)])),
         });
     }
-    turns
+    differences
 }
 
-/// Flags with another value.
-fn flags(first: &Run, second: &Run, lang: Lang) -> Vec<Turn> {
-    let set = [first, second].map(|run| &run.plan().cluster.settings);
-    let names: OrderedSet<&String> = set.iter().flat_map(|all| all.keys()).collect();
-    let turn = |name: &String| {
+fn flag_differences(first: &Run, second: &Run, lang: Lang) -> Vec<BranchDifference> {
+    let overrides = [first, second].map(|run| &run.plan().cluster.settings);
+    let names: OrderedSet<&String> =
+        overrides.iter().flat_map(|settings| settings.keys()).collect();
+    let describe = |name: &String| {
         let setting = settings::find(name).ok()?;
-        let value = |place: usize| set[place].get(name).unwrap_or(&setting.default).clone();
+        let value = |side: usize| overrides[side].get(name).unwrap_or(&setting.default).clone();
         let values = [value(0), value(1)];
         if values[0] == values[1] {
             return None;
         }
-        let shown = values.map(|value| shown(setting.flag, &value, lang));
-        let args = [("old", shown[0].as_str()), ("new", &shown[1]), ("flag", setting.flag)];
-        let says = W::of_flag(setting.flag).fill(lang, &args);
-        Some(Turn { says, notes: shown })
+        let formatted = values.map(|value| format_flag_value(setting.flag, &value, lang));
+        let args = [("old", formatted[0].as_str()), ("new", &formatted[1]), ("flag", setting.flag)];
+        let summary = W::of_flag(setting.flag).fill(lang, &args);
+        Some(BranchDifference { summary, notes: formatted })
     };
-    names.into_iter().filter_map(turn).collect()
+    names.into_iter().filter_map(describe).collect()
 }
 
-/// A value of a flag; times with their unit.
-fn shown(flag: &str, value: &str, lang: Lang) -> String {
+/// Adds a unit to durations.
+fn format_flag_value(flag: &str, value: &str, lang: Lang) -> String {
     if flag.ends_with("-seconds") {
         return format!("{value} s");
     }
-    let starts = value.starts_with(|letter: char| letter.is_ascii_digit());
-    let counts = value.chars().all(|letter| letter.is_ascii_digit());
+    let starts = value.starts_with(|ch: char| ch.is_ascii_digit());
+    let counts = value.chars().all(|ch| ch.is_ascii_digit());
     let span = value.parse::<Duration>().ok().filter(|_| starts && !counts);
     span.map_or_else(|| value.to_owned(), |span| number_format::short(lang, span.0))
 }
 
-/// Steps of the plan that only one of both has.
-fn steps(first: &Run, second: &Run, lang: Lang) -> Vec<Turn> {
+/// Plan steps that only one of the runs has.
+fn step_differences(first: &Run, second: &Run, lang: Lang) -> Vec<BranchDifference> {
     let (old, new) = (&first.plan().steps, &second.plan().steps);
-    let alike = |one: &PlannedStep, other: &PlannedStep| {
-        one.at == other.at && one.action.value == other.action.value
+    let is_same = |step: &PlannedStep, other: &PlannedStep| {
+        step.at == other.at && step.action.value == other.action.value
     };
-    let only = |of: &[PlannedStep], than: &[PlannedStep], key: W| -> Vec<Turn> {
-        let missing = of.iter().filter(|step| !than.iter().any(|other| alike(step, other)));
-        let turn = |step: &PlannedStep| {
+    let only_in = |from: &[PlannedStep], others: &[PlannedStep], key: W| -> Vec<BranchDifference> {
+        let missing = from.iter().filter(|step| !others.iter().any(|other| is_same(step, other)));
+        let describe = |step: &PlannedStep| {
             let name = name_of(step.action.value.word(), lang);
-            let told = !step.note.is_empty() && lang == Lang::Tr;
-            let what = if told { step.note.as_str() } else { name };
-            let args = [("at", number_format::moment(lang, step.at)), ("what", what.to_owned())];
-            Turn { says: key.fill(lang, &args), notes: Default::default() }
+            let has_note = !step.note.is_empty() && lang == Lang::Tr;
+            let label = if has_note { step.note.as_str() } else { name };
+            let args = [("at", number_format::moment(lang, step.at)), ("what", label.to_owned())];
+            BranchDifference { summary: key.fill(lang, &args), notes: Default::default() }
         };
-        missing.map(turn).collect()
+        missing.map(describe).collect()
     };
-    let mut turns = only(old, new, W::Without);
-    turns.extend(only(new, old, W::With));
-    turns
+    let mut differences = only_in(old, new, W::Without);
+    differences.extend(only_in(new, old, W::With));
+    differences
 }
 
-/// What was done by hand in only one of both.
-fn deeds(first: &Run, second: &Run, lang: Lang) -> Vec<Turn> {
-    let told = |run: &Run| -> Vec<(String, String)> {
-        let deeds = run.actions().iter();
-        deeds.map(|(at, deed)| (number_format::moment(lang, at), deed.words.clone())).collect()
+/// User actions that only one of the runs has.
+fn user_action_differences(first: &Run, second: &Run, lang: Lang) -> Vec<BranchDifference> {
+    let describe_actions = |run: &Run| -> Vec<(String, String)> {
+        let actions = run.actions().iter();
+        actions
+            .map(|(at, action)| (number_format::moment(lang, at), action.words.clone()))
+            .collect()
     };
-    let (old, new) = (told(first), told(second));
-    let only = |of: &[(String, String)], than: &[(String, String)], key: W| -> Vec<Turn> {
-        let missing = of.iter().filter(|deed| !than.contains(deed));
-        let turn = |(at, what): &(String, String)| {
-            let says = key.fill(lang, &[("at", at.as_str()), ("what", what)]);
-            Turn { says, notes: Default::default() }
+    let (old, new) = (describe_actions(first), describe_actions(second));
+    let only_in =
+        |from: &[(String, String)], others: &[(String, String)], key: W| -> Vec<BranchDifference> {
+            let missing = from.iter().filter(|action| !others.contains(action));
+            let describe = |(at, label): &(String, String)| {
+                let summary = key.fill(lang, &[("at", at.as_str()), ("what", label)]);
+                BranchDifference { summary, notes: Default::default() }
+            };
+            missing.map(describe).collect()
         };
-        missing.map(turn).collect()
-    };
-    let mut turns = only(&old, &new, W::Without);
-    turns.extend(only(&new, &old, W::With));
-    turns
+    let mut differences = only_in(&old, &new, W::Without);
+    differences.extend(only_in(&new, &old, W::With));
+    differences
 }

@@ -1,7 +1,7 @@
 //! The availability of each workload in a run: the periods with fewer working pods than desired.
 //!
-//! A pod counts while it is Ready and its machine runs. Kubernetes learns of a dead machine much
-//! later than its customers do, and it is their loss that is told here.
+//! A pod counts while it is Ready and its machine is running. This reflects what clients experience, since
+//! Kubernetes detects a dead machine much later.
 
 use crate::api::Kind;
 use crate::api::Object;
@@ -9,181 +9,194 @@ use crate::api::ObjectKey;
 use crate::api::Str;
 use crate::api::well_known_constants;
 use crate::cluster::Role as Seat;
-use crate::dashboard::picture::Gap;
+use crate::dashboard::picture::AvailabilityGap;
 use crate::kernel::{KernelNote, OrderedMap, OrderedSet, SimTime, Slot};
 use crate::observe::{Change, Observation, What};
 use crate::wire::Note;
 
-/// A workload, by its kind and name.
-type Crew = (Kind, ObjectKey);
+type WorkloadKey = (Kind, ObjectKey);
 
-/// What is known of a workload while its story is gone through.
+/// A workload's state while the facts are replayed.
 #[derive(Default)]
-struct Count {
-    wanted: usize,
-    works: usize,
-    open: Option<Gap>,
-    fate: Fate,
+struct ReplicaTally {
+    desired: usize,
+    available: usize,
+    open: Option<AvailabilityGap>,
+    history: AvailabilityHistory,
 }
 
-/// What became of a workload.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub(super) struct Fate {
-    /// From when it was wanted until it first had all its pods: coming up is no loss by itself.
-    pub(super) start: Option<Gap>,
-    /// When it was short of pods later.
-    pub(super) gaps: Vec<Gap>,
+pub(super) struct AvailabilityHistory {
+    /// The initial startup, until all pods were first available. Not an outage by itself.
+    pub(super) start: Option<AvailabilityGap>,
+    /// Later periods with too few pods.
+    pub(super) gaps: Vec<AvailabilityGap>,
 }
 
-/// A pod as its customers find it.
 #[derive(Clone)]
-struct Hand {
-    crew: Crew,
+struct TrackedPod {
+    workload: WorkloadKey,
     node: Str,
     ready: bool,
-    /// It went down with its machine, whatever is still told of it.
-    fell: bool,
+    /// Whether the pod crashed with its machine, regardless of its reported status.
+    crashed: bool,
 }
 
-/// A story that is gone through fact by fact.
+/// Computes availability by replaying facts in order.
 #[derive(Default)]
-struct Story {
-    crews: OrderedMap<Crew, Count>,
-    pods: OrderedMap<ObjectKey, Hand>,
-    /// The workload above each ReplicaSet.
-    above: OrderedMap<ObjectKey, ObjectKey>,
-    silent: OrderedSet<Str>,
+struct AvailabilityTracker {
+    workloads: OrderedMap<WorkloadKey, ReplicaTally>,
+    pods: OrderedMap<ObjectKey, TrackedPod>,
+    /// The Deployment that owns each ReplicaSet.
+    owners: OrderedMap<ObjectKey, ObjectKey>,
+    down_nodes: OrderedSet<Str>,
 }
 
-/// Every workload with what became of it.
-pub(super) fn fates(seen: &Observation) -> OrderedMap<ObjectKey, Fate> {
-    let mut story = Story::default();
-    for (_, fact) in seen.facts.iter() {
-        let touched = match &fact.what {
-            What::Changed(change) => story.change(change),
+pub(super) fn availability_by_workload(
+    observation: &Observation,
+) -> OrderedMap<ObjectKey, AvailabilityHistory> {
+    let mut tracker = AvailabilityTracker::default();
+    for (_, fact) in observation.facts.iter() {
+        let affected = match &fact.what {
+            What::Changed(change) => tracker.on_object_changed(change),
             What::Noted(Note::Kernel(note)) => {
                 let machine = |slot: Slot| {
-                    let is_machine = matches!(seen.directory.role(slot), Some(Seat::Runtime(_)));
-                    let machine = seen.directory.machine_of(slot).filter(|_| is_machine)?;
+                    let is_machine =
+                        matches!(observation.directory.role(slot), Some(Seat::Runtime(_)));
+                    let machine = observation.directory.machine_of(slot).filter(|_| is_machine)?;
                     Some(machine.name.clone())
                 };
-                story.strike(*note, machine)
+                tracker.on_machine_event(*note, machine)
             }
             What::Noted(_) => continue,
         };
-        touched.iter().for_each(|crew| story.look(crew, fact.at));
+        affected.iter().for_each(|workload| tracker.update_gaps(workload, fact.at));
     }
-    let told = story.crews.into_iter().map(|((_, key), Count { open, mut fate, .. })| {
-        fate.gaps.extend(open);
-        (key, fate)
-    });
-    told.collect()
+    let histories =
+        tracker.workloads.into_iter().map(|((_, key), ReplicaTally { open, mut history, .. })| {
+            history.gaps.extend(open);
+            (key, history)
+        });
+    histories.collect()
 }
 
-impl Story {
-    /// An object changed; gives the workloads that this may have harmed or healed.
-    fn change(&mut self, change: &Change) -> Vec<Crew> {
+impl AvailabilityTracker {
+    /// Returns the workloads whose availability may have changed.
+    fn on_object_changed(&mut self, change: &Change) -> Vec<WorkloadKey> {
         if change.key.namespace == well_known_constants::NS_KUBE_SYSTEM {
             return Vec::new();
         }
         let count = |number: i32| usize::try_from(number).unwrap_or(0);
-        let crew = (change.kind, change.key.clone());
-        let wanted = match &change.new {
-            Some(Object::Deployment(it)) => count(it.spec.replicas),
-            Some(Object::StatefulSet(it)) => count(it.spec.replicas),
-            Some(Object::ReplicationController(it)) => count(it.spec.replicas),
-            Some(Object::DaemonSet(it)) => count(it.status.desired_number_scheduled),
-            Some(Object::ReplicaSet(it)) => match it.metadata.controller() {
+        let workload = (change.kind, change.key.clone());
+        let desired = match &change.new {
+            Some(Object::Deployment(object)) => count(object.spec.replicas),
+            Some(Object::StatefulSet(object)) => count(object.spec.replicas),
+            Some(Object::ReplicationController(object)) => count(object.spec.replicas),
+            Some(Object::DaemonSet(object)) => count(object.status.desired_number_scheduled),
+            Some(Object::ReplicaSet(object)) => match object.metadata.controller() {
                 Some(owner) => {
-                    let above = ObjectKey::new(change.key.namespace.clone(), owner.name.clone());
-                    self.above.insert(change.key.clone(), above);
+                    let deployment =
+                        ObjectKey::new(change.key.namespace.clone(), owner.name.clone());
+                    self.owners.insert(change.key.clone(), deployment);
                     return Vec::new();
                 }
-                None => count(it.spec.replicas),
+                None => count(object.spec.replicas),
             },
-            None if self.crews.contains_key(&crew) => 0,
-            Some(_) | None if change.kind == Kind::Pod => return self.pod(change),
+            None if self.workloads.contains_key(&workload) => 0,
+            Some(_) | None if change.kind == Kind::Pod => return self.on_pod_changed(change),
             Some(_) | None => return Vec::new(),
         };
-        self.crews.entry(crew.clone()).or_default().wanted = wanted;
-        vec![crew]
+        self.workloads.entry(workload.clone()).or_default().desired = desired;
+        vec![workload]
     }
 
-    fn pod(&mut self, change: &Change) -> Vec<Crew> {
+    fn on_pod_changed(&mut self, change: &Change) -> Vec<WorkloadKey> {
         let Some(Object::Pod(pod)) = change.either() else { return Vec::new() };
         let Some(owner) = pod.metadata.controller() else { return Vec::new() };
         let key = ObjectKey::new(change.key.namespace.clone(), owner.name.clone());
-        let crew = match (owner.kind, self.above.get(&key)) {
-            (Kind::ReplicaSet, Some(above)) => (Kind::Deployment, above.clone()),
+        let workload = match (owner.kind, self.owners.get(&key)) {
+            (Kind::ReplicaSet, Some(deployment)) => (Kind::Deployment, deployment.clone()),
             (kind, _) => (kind, key),
         };
         let node = pod.spec.node_name.clone();
-        let before = self.leave(&change.key);
+        let before = self.remove_pod(&change.key);
         if change.new.is_some() {
             let ready = pod.is_ready() && !pod.is_terminal() && !pod.metadata.is_terminating();
-            // What a machine tells after its fall is new.
-            let fell = before.is_some_and(|hand| hand.fell) && self.silent.contains(&node);
-            let hand = Hand { crew: crew.clone(), node, ready, fell };
-            self.join(change.key.clone(), hand);
+            // Trust the reported status again once the machine is back up.
+            let crashed =
+                before.is_some_and(|tracked| tracked.crashed) && self.down_nodes.contains(&node);
+            let tracked = TrackedPod { workload: workload.clone(), node, ready, crashed };
+            self.insert_pod(change.key.clone(), tracked);
         }
-        vec![crew]
+        vec![workload]
     }
 
-    fn works(&self, hand: &Hand) -> bool {
-        hand.ready && !hand.fell && !self.silent.contains(&hand.node)
+    fn is_available(&self, tracked: &TrackedPod) -> bool {
+        tracked.ready && !tracked.crashed && !self.down_nodes.contains(&tracked.node)
     }
 
-    fn leave(&mut self, key: &ObjectKey) -> Option<Hand> {
-        let hand = self.pods.remove(key)?;
-        if self.works(&hand) {
-            let count = self.crews.entry(hand.crew.clone()).or_default();
-            count.works = count.works.saturating_sub(1);
+    fn remove_pod(&mut self, key: &ObjectKey) -> Option<TrackedPod> {
+        let tracked = self.pods.remove(key)?;
+        if self.is_available(&tracked) {
+            let count = self.workloads.entry(tracked.workload.clone()).or_default();
+            count.available = count.available.saturating_sub(1);
         }
-        Some(hand)
+        Some(tracked)
     }
 
-    fn join(&mut self, key: ObjectKey, hand: Hand) {
-        if self.works(&hand) {
-            self.crews.entry(hand.crew.clone()).or_default().works += 1;
+    fn insert_pod(&mut self, key: ObjectKey, tracked: TrackedPod) {
+        if self.is_available(&tracked) {
+            self.workloads.entry(tracked.workload.clone()).or_default().available += 1;
         }
-        self.pods.insert(key, hand);
+        self.pods.insert(key, tracked);
     }
 
-    /// The engine did something to a process; only whole machines matter.
-    fn strike(&mut self, note: KernelNote, machine: impl Fn(Slot) -> Option<Str>) -> Vec<Crew> {
-        let (slot, silent, falls) = match note {
+    /// Handles a crash, pause, restart or resume. Only whole machines are considered.
+    fn on_machine_event(
+        &mut self,
+        note: KernelNote,
+        machine: impl Fn(Slot) -> Option<Str>,
+    ) -> Vec<WorkloadKey> {
+        let (slot, is_down, crashes) = match note {
             KernelNote::Crashed(slot) => (slot, true, true),
             KernelNote::Paused(slot) => (slot, true, false),
             KernelNote::Restarted(slot) | KernelNote::Resumed(slot) => (slot, false, false),
             KernelNote::Lost { .. } | KernelNote::Held { .. } => return Vec::new(),
         };
         let Some(name) = machine(slot) else { return Vec::new() };
-        let here = self.pods.iter().filter(|(_, hand)| hand.node == name);
-        let here: Vec<ObjectKey> = here.map(|(key, _)| key.clone()).collect();
-        let hands: Vec<(ObjectKey, Hand)> =
-            here.into_iter().filter_map(|key| Some((key.clone(), self.leave(&key)?))).collect();
-        if silent {
-            self.silent.insert(name);
+        let on_node = self.pods.iter().filter(|(_, tracked)| tracked.node == name);
+        let on_node: Vec<ObjectKey> = on_node.map(|(key, _)| key.clone()).collect();
+        let removed: Vec<(ObjectKey, TrackedPod)> = on_node
+            .into_iter()
+            .filter_map(|key| Some((key.clone(), self.remove_pod(&key)?)))
+            .collect();
+        if is_down {
+            self.down_nodes.insert(name);
         } else {
-            self.silent.remove(&name);
+            self.down_nodes.remove(&name);
         }
-        let mut touched = Vec::new();
-        for (key, hand) in hands {
-            touched.push(hand.crew.clone());
-            self.join(key, Hand { fell: hand.fell || falls, ..hand });
+        let mut affected = Vec::new();
+        for (key, tracked) in removed {
+            affected.push(tracked.workload.clone());
+            self.insert_pod(key, TrackedPod { crashed: tracked.crashed || crashes, ..tracked });
         }
-        touched
+        affected
     }
 
-    /// Whether a workload has what it wants at a moment.
-    fn look(&mut self, crew: &Crew, at: SimTime) {
-        let Some(count) = self.crews.get_mut(crew) else { return };
-        let (works, wanted) = (count.works, count.wanted);
-        let short = works < wanted;
-        if count.fate.start.is_none_or(|start| start.until.is_none()) {
-            let start = &mut count.fate.start;
-            if wanted > 0 && start.is_none() {
-                *start = Some(Gap { from: at, until: None, works, wanted });
+    /// Opens, updates or closes the workload's current gap.
+    fn update_gaps(&mut self, workload: &WorkloadKey, at: SimTime) {
+        let Some(count) = self.workloads.get_mut(workload) else { return };
+        let (available, desired) = (count.available, count.desired);
+        let short = available < desired;
+        if count.history.start.is_none_or(|start| start.until.is_none()) {
+            let start = &mut count.history.start;
+            if desired > 0 && start.is_none() {
+                *start = Some(AvailabilityGap {
+                    from: at,
+                    until: None,
+                    works: available,
+                    wanted: desired,
+                });
             }
             if let Some(start) = start.as_mut().filter(|_| !short) {
                 start.until = Some(at);
@@ -191,15 +204,22 @@ impl Story {
             return;
         }
         match (short, &mut count.open) {
-            (true, None) => count.open = Some(Gap { from: at, until: None, works, wanted }),
+            (true, None) => {
+                count.open = Some(AvailabilityGap {
+                    from: at,
+                    until: None,
+                    works: available,
+                    wanted: desired,
+                })
+            }
             (true, Some(gap)) => {
-                (gap.works, gap.wanted) = (gap.works.min(works), gap.wanted.max(wanted));
+                (gap.works, gap.wanted) = (gap.works.min(available), gap.wanted.max(desired));
             }
             (false, Some(gap)) => {
-                let over = Gap { until: Some(at), ..*gap };
+                let closed = AvailabilityGap { until: Some(at), ..*gap };
                 count.open = None;
-                // What is mended in the same moment nobody misses.
-                count.fate.gaps.extend((over.from < at).then_some(over));
+                // Ignore gaps of zero length.
+                count.history.gaps.extend((closed.from < at).then_some(closed));
             }
             (false, None) => {}
         }

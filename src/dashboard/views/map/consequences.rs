@@ -1,73 +1,91 @@
-//! What the headline says beyond machines and pods: failing orders, lost data, Services without
-//! endpoints, and how long a wait lasts.
+//! Headline text for problems other than machines and pods: failing orders, lost data, Services without
+//! endpoints, and countdowns.
 
-use crate::dashboard::picture::{Cluster, Layer, PodLook, State};
+use crate::dashboard::picture::{ClusterPicture, ElementState, Layer, PodDisplayState};
 use crate::texts::Key as _;
 use crate::texts::Lang;
 use crate::texts::dashboard::views::cluster_picture::Headline;
 use crate::texts::dashboard::views::map_layers::LayerHeadline as W;
 
-use super::layers::{Concerns, Said};
+use super::layers::{Concerns, HeadlineText};
 
-/// The headline where no machine and no pod fails.
+/// The headline when no machine or pod is failing.
 ///
-/// Invariant: it does not say that all is well beside lost data, failing orders or a Service without
-/// endpoints.
-pub(super) fn beyond_pods(cluster: &Cluster, calm: Said, concerns: &Concerns, lang: Lang) -> Said {
-    if calm.0 != Headline::Calm.text(lang) {
-        return calm;
+/// Invariant: never reports a healthy cluster while data is lost, orders fail or a Service has no endpoints.
+pub(super) fn headline_without_pod_failures(
+    cluster: &ClusterPicture,
+    fallback: HeadlineText,
+    concerns: &Concerns,
+    lang: Lang,
+) -> HeadlineText {
+    if fallback.0 != Headline::Calm.text(lang) {
+        return fallback;
     }
-    let orders = orders(cluster, lang).map(|says| (says, String::new()));
+    let orders = describe_failing_orders(cluster, lang).map(|summary| (summary, String::new()));
     let rest = [&concerns.data, &concerns.orders, &concerns.service, &concerns.configuration];
-    orders.or_else(|| rest.into_iter().find_map(Clone::clone)).unwrap_or(calm)
+    orders.or_else(|| rest.into_iter().find_map(Clone::clone)).unwrap_or(fallback)
 }
 
-/// Orders that fail, beside the pages that load.
-fn orders(cluster: &Cluster, lang: Lang) -> Option<String> {
-    let route = cluster.routes.iter().find(|own| own.hops.len() > 1 && own.state == State::Lost)?;
+/// Also mentions whether pages still load.
+fn describe_failing_orders(cluster: &ClusterPicture, lang: Lang) -> Option<String> {
+    let route = cluster
+        .routes
+        .iter()
+        .find(|route| route.hops.len() > 1 && route.state == ElementState::Lost)?;
     let (name, _) = route.hops.get(route.breaks_at?)?;
-    let pages =
-        cluster.routes.iter().find(|own| own.views_pages && own.hops.first() == route.hops.first());
-    let key = match pages.map(|own| own.state) {
-        Some(State::Well) => W::PagesButNoOrders,
-        Some(State::Degraded) => W::MostPagesNoOrders,
-        Some(State::Idle | State::Starting | State::Broken | State::Lost) | None => W::OrdersFail,
+    let pages = cluster
+        .routes
+        .iter()
+        .find(|other| other.views_pages && other.hops.first() == route.hops.first());
+    let key = match pages.map(|other| other.state) {
+        Some(ElementState::Well) => W::PagesButNoOrders,
+        Some(ElementState::Degraded) => W::MostPagesNoOrders,
+        Some(
+            ElementState::Idle | ElementState::Starting | ElementState::Broken | ElementState::Lost,
+        )
+        | None => W::OrdersFail,
     };
     Some(key.fill(lang, &[("name", name)]))
 }
 
-/// Puts what matters most to customers, and the nearest countdown, into the second sentence.
-pub(super) fn add(
-    cluster: &Cluster,
-    (says, more): (&str, &mut String),
+/// Adds the main impact on clients and the next countdown to the second sentence.
+pub(super) fn append_consequences(
+    cluster: &ClusterPicture,
+    (summary, detail): (&str, &mut String),
     concerns: &Concerns,
     lang: Lang,
 ) {
     let is_broken =
-        cluster.nodes().flat_map(|node| &node.pods).any(|pod| pod.look == PodLook::Broken);
-    let other =
-        |said: &Option<Said>| said.as_ref().map(|(own, _)| own.clone()).filter(|own| own != says);
-    let mut first = orders(cluster, lang).filter(|own| own != says);
+        cluster.nodes().flat_map(|node| &node.pods).any(|pod| pod.look == PodDisplayState::Broken);
+    let other = |concern: &Option<HeadlineText>| {
+        concern.as_ref().map(|(text, _)| text.clone()).filter(|text| text != summary)
+    };
+    let mut first = describe_failing_orders(cluster, lang).filter(|text| text != summary);
     first = first.or_else(|| other(&concerns.data)).or_else(|| other(&concerns.orders));
-    let wait =
-        cluster.countdowns.iter().filter(|own| !own.left.is_zero()).min_by_key(|own| own.left);
-    let wait = wait.map(|own| own.sentence(lang));
-    if first.is_none() && more.is_empty() && is_broken {
+    let wait = cluster
+        .countdowns
+        .iter()
+        .filter(|countdown| !countdown.remaining.is_zero())
+        .min_by_key(|countdown| countdown.remaining);
+    let wait = wait.map(|countdown| countdown.sentence(lang));
+    if first.is_none() && detail.is_empty() && is_broken {
         first = other(&concerns.configuration);
     }
-    let birth = match &cluster.layer {
-        Layer::Components(own) => {
-            own.birth.as_ref().filter(|own| own.step().is_some() && !own.is_stuck)
-        }
+    let startup = match &cluster.layer {
+        Layer::Components(components) => components
+            .startup
+            .as_ref()
+            .filter(|startup| startup.current_step().is_some() && !startup.is_stuck),
         Layer::Machines | Layer::Chains(_) => None,
     };
-    let is_routine = more.is_empty() || says == Headline::Starting.text(lang);
-    let birth = birth.filter(|_| is_routine).map(|own| own.says.clone());
-    // A narrow screen drops the last clauses, and the picture has the countdown too.
+    let is_routine = detail.is_empty() || summary == Headline::Starting.text(lang);
+    let startup = startup.filter(|_| is_routine).map(|startup| startup.summary.clone());
+    // A narrow screen drops the last clauses, so put the impact before the countdown, which the picture also
+    // shows.
     let parts = match first {
-        Some(first) => [Some(first), wait, Some(more.clone())],
-        None => [birth.or_else(|| Some(more.clone())), wait, None],
+        Some(first) => [Some(first), wait, Some(detail.clone())],
+        None => [startup.or_else(|| Some(detail.clone())), wait, None],
     };
-    *more =
+    *detail =
         parts.into_iter().flatten().filter(|part| !part.is_empty()).collect::<Vec<_>>().join(" ");
 }

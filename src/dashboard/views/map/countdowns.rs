@@ -1,7 +1,7 @@
-//! Collects the waits whose end is known: tolerations, grace periods, back-offs and detach timeouts.
+//! Collects the running timeouts: tolerations, grace periods, back-offs and detach timeouts.
 //!
-//! Simplified: each is computed from the objects, as its component does. A component that restarts
-//! meanwhile begins its own timer anew, and the countdown then stays at zero for longer.
+//! Simplified: each is computed from the objects, as its component does. If the component restarts, its timer
+//! starts over and the countdown stays at zero for longer.
 
 use crate::api::pod::ContainerStatus;
 use crate::api::well_known_constants::TAINT_OUT_OF_SERVICE;
@@ -12,78 +12,80 @@ use crate::api::{
 use crate::controllers::attach_detach::{MAX_WAIT_FOR_UNMOUNT, needs_disks};
 use crate::controllers::taint_eviction::{Stay, no_execute, stay};
 use crate::dashboard::page_model::Target;
-use crate::dashboard::picture::{Belief, Cluster, Countdown, Node, PodLook, Timeout};
-use crate::dashboard::view_context::Scene;
+use crate::dashboard::picture::{
+    ClusterPicture, Countdown, NodeView, PodDisplayState, ReportedStatus, TimeoutKind,
+};
+use crate::dashboard::view_context::ViewContext;
 use crate::kernel::{SimTime, Span};
 use crate::observe::{Change, is_of_system};
 
-use super::layers::{changes_newest_first, pod_of};
+use super::layers::{changes_newest_first, target_pod};
 
-/// Among very many machines, only this many silent ones are looked into.
-const SILENT_MAX: usize = 3;
+/// In a large cluster, only this many unreachable nodes are checked.
+const MAX_UNREACHABLE_NODES: usize = 3;
 
-pub(super) fn countdowns(scene: &Scene<'_>, cluster: &Cluster) -> Vec<Countdown> {
+pub(super) fn collect_countdowns(cx: &ViewContext<'_>, cluster: &ClusterPicture) -> Vec<Countdown> {
     let is_crowded = cluster.is_crowded();
-    let nodes = cluster.nodes().filter(|node| !is_crowded || node.belief == Belief::Unknown);
-    let mut all = Vec::new();
-    for node in nodes.take(if is_crowded { SILENT_MAX } else { usize::MAX }) {
+    let nodes =
+        cluster.nodes().filter(|node| !is_crowded || node.belief == ReportedStatus::Unknown);
+    let mut result = Vec::new();
+    for node in nodes.take(if is_crowded { MAX_UNREACHABLE_NODES } else { usize::MAX }) {
         let Some(Object::Node(object)) =
-            scene.seen.model.get(Kind::Node, &ObjectKey::new("", node.name.clone()))
+            cx.seen.model.get(Kind::Node, &ObjectKey::new("", node.name.clone()))
         else {
             continue;
         };
         let waits = [
-            (Timeout::Toleration, toleration(scene, object)),
-            (Timeout::Detach, (!is_crowded).then(|| detach(scene, object)).flatten()),
+            (TimeoutKind::Toleration, next_eviction(cx, object)),
+            (TimeoutKind::Detach, (!is_crowded).then(|| next_forced_detach(cx, object)).flatten()),
         ];
         for (timeout, wait) in waits {
-            all.extend(
-                wait.map(|wait| countdown(scene, timeout, (&node.target, &node.name), wait)),
-            );
+            result
+                .extend(wait.map(|wait| countdown(cx, timeout, (&node.target, &node.name), wait)));
         }
-        all.extend(of_pods(scene, node));
+        result.extend(pod_countdowns(cx, node));
     }
-    all
+    result
 }
 
-/// When a wait ends, and how long it is.
-type Wait = (SimTime, Span);
+/// A timeout's deadline and total duration.
+type TimeoutWindow = (SimTime, Span);
 
 fn countdown(
-    scene: &Scene<'_>,
-    timeout: Timeout,
+    cx: &ViewContext<'_>,
+    timeout: TimeoutKind,
     (at, name): (&Target, &str),
-    (due, whole): Wait,
+    (due, total): TimeoutWindow,
 ) -> Countdown {
-    let left = due.max(scene.run.now()).since(scene.run.now());
-    Countdown { timeout, at: at.clone(), name: name.to_owned(), left, whole }
+    let remaining = due.max(cx.run.now()).since(cx.run.now());
+    Countdown { timeout, target: at.clone(), name: name.to_owned(), remaining, total }
 }
 
 /// The first eviction from a node with `NoExecute` taints.
-fn toleration(scene: &Scene<'_>, node: &NodeObject) -> Option<Wait> {
+fn next_eviction(cx: &ViewContext<'_>, node: &NodeObject) -> Option<TimeoutWindow> {
     let taints = no_execute(&node.spec.taints);
     let first = taints.first()?;
-    let has_it = |object: &Option<Object>| matches!(object, Some(Object::Node(own)) if own.spec.taints.contains(first));
+    let has_taint = |object: &Option<Object>| matches!(object, Some(Object::Node(node)) if node.spec.taints.contains(first));
     let added = |(_, change): &(SimTime, &Change)| {
-        change.key.name == node.metadata.name && has_it(&change.new) && !has_it(&change.old)
+        change.key.name == node.metadata.name && has_taint(&change.new) && !has_taint(&change.old)
     };
-    // `kubectl taint` writes no time.
+    // `kubectl taint` does not set `timeAdded`.
     let since = taints.iter().filter_map(|taint| taint.time_added).min().map(|time| time.0);
-    let since = since.or_else(|| Some(changes_newest_first(scene).find(added)?.0))?;
-    let pods = scene.seen.model.pods_on(&node.metadata.name);
+    let since = since.or_else(|| Some(changes_newest_first(cx).find(added)?.0))?;
+    let pods = cx.seen.model.pods_on(&node.metadata.name);
     let pods = pods
         .filter(|pod| !is_of_system(pod) && !pod.metadata.is_terminating() && !pod.is_terminal());
     let wait = |pod: &Pod| {
         let Stay::For(span) = stay(&taints, &pod.spec.tolerations) else { return None };
-        let born = pod.metadata.creation_timestamp.map_or(since, |time| time.0);
-        Some((since.max(born) + span, span))
+        let created = pod.metadata.creation_timestamp.map_or(since, |time| time.0);
+        Some((since.max(created) + span, span))
     };
     pods.filter_map(wait).min()
 }
 
 /// The first forced detach from a node that does not answer.
-fn detach(scene: &Scene<'_>, node: &NodeObject) -> Option<Wait> {
-    let (model, name) = (&scene.seen.model, &node.metadata.name);
+fn next_forced_detach(cx: &ViewContext<'_>, node: &NodeObject) -> Option<TimeoutWindow> {
+    let (model, name) = (&cx.seen.model, &node.metadata.name);
     if node.status.conditions.is_true(&well_known_constants::READY)
         || node.spec.taints.iter().any(|taint| taint.key == TAINT_OUT_OF_SERVICE)
     {
@@ -96,45 +98,47 @@ fn detach(scene: &Scene<'_>, node: &NodeObject) -> Option<Wait> {
             pod.spec.node_name == *name
                 && pod.metadata.namespace == claim.namespace
                 && needs_disks(pod)
-                && pod.claim_names().any(|own| own == claim.name)
+                && pod.claim_names().any(|claim_name| claim_name == claim.name)
         };
         if model.pods_on(name).any(needs) {
             return None;
         }
         let needed = |(_, change): &(SimTime, &Change)| matches!(&change.old, Some(Object::Pod(pod)) if needs(pod));
-        let (since, _) = changes_newest_first(scene).find(needed)?;
+        let (since, _) = changes_newest_first(cx).find(needed)?;
         Some((since + MAX_WAIT_FOR_UNMOUNT, MAX_WAIT_FOR_UNMOUNT))
     };
-    let here =
-        |own: &&VolumeAttachment| own.spec.node_name == *name && !own.metadata.is_terminating();
-    model.of::<VolumeAttachment>().filter(here).filter_map(wait).min()
+    let is_on_node = |attachment: &&VolumeAttachment| {
+        attachment.spec.node_name == *name && !attachment.metadata.is_terminating()
+    };
+    model.of::<VolumeAttachment>().filter(is_on_node).filter_map(wait).min()
 }
 
-/// Grace periods and back-offs. Only a kubelet that is heard acts on them.
-fn of_pods(scene: &Scene<'_>, node: &Node) -> Vec<Countdown> {
-    let pods =
-        node.pods.iter().filter(|pod| node.belief == Belief::Ready && pod.look != PodLook::Gone);
-    let waiting = pods.filter_map(|drawn| {
-        let pod = pod_of(scene, &drawn.target)?;
+/// Grace periods and back-offs, only for a Ready node, since the kubelet enforces them.
+fn pod_countdowns(cx: &ViewContext<'_>, node: &NodeView) -> Vec<Countdown> {
+    let pods = node
+        .pods
+        .iter()
+        .filter(|pod| node.belief == ReportedStatus::Ready && pod.look != PodDisplayState::Gone);
+    let waiting = pods.filter_map(|view| {
+        let pod = target_pod(cx, &view.target)?;
         let (timeout, wait) = match pod.metadata.deletion_timestamp {
             Some(due) => {
                 let secs = u64::try_from(pod.metadata.deletion_grace_period_seconds?).ok()?;
-                (Timeout::GracePeriod, (due.0, Span::secs(1).saturating_mul(secs)))
+                (TimeoutKind::GracePeriod, (due.0, Span::secs(1).saturating_mul(secs)))
             }
             None => {
-                let all =
+                let statuses =
                     pod.status.init_container_statuses.iter().chain(&pod.status.container_statuses);
-                (Timeout::BackOff, all.filter_map(back_off).min()?)
+                (TimeoutKind::BackOff, statuses.filter_map(parse_back_off).min()?)
             }
         };
-        (wait.0 > scene.run.now())
-            .then(|| countdown(scene, timeout, (&drawn.target, &drawn.name), wait))
+        (wait.0 > cx.run.now()).then(|| countdown(cx, timeout, (&view.target, &view.name), wait))
     });
     waiting.collect()
 }
 
 /// The kubelet names the delay in its message: `back-off 1m20s restarting failed container…`.
-fn back_off(status: &ContainerStatus) -> Option<Wait> {
+fn parse_back_off(status: &ContainerStatus) -> Option<TimeoutWindow> {
     let message = status.state.waiting.as_ref()?.message.strip_prefix("back-off ")?;
     let delay = message.split_once("s ")?.0;
     let (minutes, secs) = delay.split_once('m').unwrap_or(("0", delay));

@@ -2,90 +2,98 @@
 
 use crate::cluster::{Group, Role as Seat};
 use crate::dashboard::page_model::Target;
-use crate::dashboard::picture::{Member, Shut, Standing};
-use crate::dashboard::view_context::Scene;
+use crate::dashboard::picture::{EtcdMemberState, EtcdMemberView, WriteOutage};
+use crate::dashboard::view_context::ViewContext;
 use crate::dashboard::views::shared_helpers::is_alive;
 use crate::kernel::{ActorState, Slot};
 use crate::raft::{Role as RaftRole, VoterSet};
 use crate::wire::etcd::AlarmType;
 
-/// The members, as they stand in truth.
-pub(super) fn members(scene: &Scene<'_>) -> Vec<Member> {
-    let (world, directory) = (scene.run.sim().world(), &scene.seen.directory);
-    let leader = leader(scene);
-    let member = |(number, place): (u32, usize)| {
-        let own = world.etcd_member(place)?;
+/// The actual state of each etcd member.
+pub(super) fn members(cx: &ViewContext<'_>) -> Vec<EtcdMemberView> {
+    let (world, directory) = (cx.run.sim().world(), &cx.seen.directory);
+    let leader = leader(cx);
+    let member = |(number, index): (u32, usize)| {
+        let member = world.etcd_member(index)?;
         let slot = directory.slot(Seat::Etcd(number));
-        Some(Member {
+        Some(EtcdMemberView {
             target: Target::Process(slot),
             name: directory.name(slot),
-            standing: standing(scene, (slot, own), leader),
-            votes: membership(scene).is_none_or(|all| all.contains(own.node().id())),
-            is_cut: is_cut(scene, slot),
-            is_slow: own.disk().fsync() != own.config().fsync,
+            standing: member_role(cx, (slot, member), leader),
+            votes: membership(cx).is_none_or(|voters| voters.contains(member.node().id())),
+            is_cut: is_partitioned(cx, slot),
+            is_slow: member.disk().fsync() != member.config().fsync,
         })
     };
     (0..).zip(0..world.etcd().len()).filter_map(member).collect()
 }
 
-/// The member that leads: in the highest term of those that live.
-pub(in crate::dashboard::views) fn leader(scene: &Scene<'_>) -> Option<Slot> {
-    scene.run.sim().world().leader(Group::Etcd, |slot| is_alive(scene, slot))
+/// The live leader with the highest term.
+pub(in crate::dashboard::views) fn leader(cx: &ViewContext<'_>) -> Option<Slot> {
+    cx.run.sim().world().leader(Group::Etcd, |slot| is_alive(cx, slot))
 }
 
-/// Whether a member runs and the network parts it from so many others that no majority is left to it.
-pub(in crate::dashboard::views) fn is_cut(scene: &Scene<'_>, slot: Slot) -> bool {
-    let (sim, directory) = (scene.run.sim(), &scene.seen.directory);
-    let all = directory.counts().etcd_members;
+/// Whether a running member is partitioned from the majority.
+pub(in crate::dashboard::views) fn is_partitioned(cx: &ViewContext<'_>, slot: Slot) -> bool {
+    let (sim, directory) = (cx.run.sim(), &cx.seen.directory);
+    let total = directory.counts().etcd_members;
     let others =
-        (0..all).map(|number| directory.slot(Seat::Etcd(number))).filter(|other| *other != slot);
-    let is_parted =
+        (0..total).map(|number| directory.slot(Seat::Etcd(number))).filter(|other| *other != slot);
+    let is_severed =
         |other: &Slot| sim.links().severs(slot, *other) || sim.links().severs(*other, slot);
-    is_alive(scene, slot) && others.filter(is_parted).count() * 2 >= all as usize
+    is_alive(cx, slot) && others.filter(is_severed).count() * 2 >= total as usize
 }
 
-/// Who belongs to the cluster, as the member knows it that has applied most.
-fn membership<'s>(scene: &Scene<'s>) -> Option<&'s VoterSet> {
-    let nodes = scene.run.sim().world().etcd().map(crate::etcd::Member::node);
+/// The cluster membership according to the member with the highest applied index.
+fn membership<'s>(cx: &ViewContext<'s>) -> Option<&'s VoterSet> {
+    let nodes = cx.run.sim().world().etcd().map(crate::etcd::Member::node);
     let newest = nodes.max_by_key(|node| node.applied_index())?;
-    Some(newest.voters()).filter(|all| !all.ids().is_empty())
+    Some(newest.voters()).filter(|voters| !voters.ids().is_empty())
 }
 
-/// How a member stands; of those that believe to lead, one does.
-pub(in crate::dashboard::views) fn standing(
-    scene: &Scene<'_>,
+/// The role to display for a member. If several members claim leadership, only `leader` is shown as the
+/// leader.
+pub(in crate::dashboard::views) fn member_role(
+    cx: &ViewContext<'_>,
     (slot, member): (Slot, &crate::etcd::Member),
     leader: Option<Slot>,
-) -> Standing {
-    let (id, all) = (member.node().id(), membership(scene));
-    match (scene.run.sim().state(slot), member.node().role()) {
-        _ if all.is_some_and(|all| !all.is_member(id)) => Standing::Removed,
-        (ActorState::Running, _) if all.is_some_and(|all| !all.contains(id)) => Standing::Learner,
-        (ActorState::Crashed, _) => Standing::Dead,
-        (ActorState::Paused, _) => Standing::Frozen,
-        (ActorState::Running, RaftRole::Leader) if leader == Some(slot) => Standing::Leader,
-        (ActorState::Running, RaftRole::Candidate | RaftRole::PreCandidate) => Standing::Candidate,
-        (ActorState::Running, RaftRole::Leader | RaftRole::Follower) => Standing::Follower,
+) -> EtcdMemberState {
+    let (id, voters) = (member.node().id(), membership(cx));
+    match (cx.run.sim().state(slot), member.node().role()) {
+        _ if voters.is_some_and(|voters| !voters.is_member(id)) => EtcdMemberState::Removed,
+        (ActorState::Running, _) if voters.is_some_and(|voters| !voters.contains(id)) => {
+            EtcdMemberState::Learner
+        }
+        (ActorState::Crashed, _) => EtcdMemberState::Dead,
+        (ActorState::Paused, _) => EtcdMemberState::Frozen,
+        (ActorState::Running, RaftRole::Leader) if leader == Some(slot) => EtcdMemberState::Leader,
+        (ActorState::Running, RaftRole::Candidate | RaftRole::PreCandidate) => {
+            EtcdMemberState::Candidate
+        }
+        (ActorState::Running, RaftRole::Leader | RaftRole::Follower) => EtcdMemberState::Follower,
     }
 }
 
-/// Why nothing can be written.
-pub(super) fn shut(scene: &Scene<'_>, members: &[Member]) -> Option<Shut> {
-    let (sim, directory) = (scene.run.sim(), &scene.seen.directory);
+/// The reason why the cluster cannot accept writes, if any.
+pub(super) fn write_outage(
+    cx: &ViewContext<'_>,
+    members: &[EtcdMemberView],
+) -> Option<WriteOutage> {
+    let (sim, directory) = (cx.run.sim(), &cx.seen.directory);
     let servers = (0..directory.counts().control_planes).map(Seat::ApiServer);
-    let mut answer = servers.map(|server| sim.state(directory.slot(server)));
-    if !answer.any(|state| state == ActorState::Running) {
-        return Some(Shut::NoApi);
+    let mut states = servers.map(|server| sim.state(directory.slot(server)));
+    if !states.any(|state| state == ActorState::Running) {
+        return Some(WriteOutage::NoApi);
     }
-    let (alive, all) = Member::voters(members);
-    if alive * 2 <= all {
-        return Some(Shut::NoMajority);
+    let (alive, total) = EtcdMemberView::voters(members);
+    if alive * 2 <= total {
+        return Some(WriteOutage::NoMajority);
     }
     if sim.world().etcd().any(|member| member.store().has_alarm(AlarmType::NoSpace)) {
-        return Some(Shut::NoSpace);
+        return Some(WriteOutage::NoSpace);
     }
-    let leads = |member: &Member| member.standing == Standing::Leader;
-    // Before the first election nobody has missed a leader yet.
-    let missed = scene.seen.metrics.elections > 0;
-    (missed && !members.iter().any(leads)).then_some(Shut::NoLeader)
+    let is_leader = |member: &EtcdMemberView| member.standing == EtcdMemberState::Leader;
+    // A missing leader is not an outage before the first election.
+    let had_election = cx.seen.metrics.elections > 0;
+    (had_election && !members.iter().any(is_leader)).then_some(WriteOutage::NoLeader)
 }

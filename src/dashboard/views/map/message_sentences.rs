@@ -6,37 +6,35 @@ use crate::kernel::Slot;
 use crate::observe::Delivery;
 use crate::texts::dashboard::views::last_step_sentences::Step as W;
 
-/// The sentence of a delivery.
-pub(super) fn of(directory: &Directory, delivery: &Delivery) -> W {
+pub(super) fn sentence_for(directory: &Directory, delivery: &Delivery) -> W {
     let role = |slot: Slot| directory.role(slot);
-    let about = delivery.object.as_ref();
+    let object = delivery.object.as_ref();
     let from_node = matches!(role(delivery.from), Some(Seat::Kubelet(_)));
-    let renews = about.is_some_and(|(kind, _)| *kind == Kind::Lease) && from_node;
-    let known = |words: &[(&str, W)], word: &str| {
-        words.iter().find(|(known, _)| *known == word).map(|(_, sentence)| *sentence)
+    let is_heartbeat = object.is_some_and(|(kind, _)| *kind == Kind::Lease) && from_node;
+    let lookup = |table: &[(&str, W)], name: &str| {
+        table.iter().find(|(key, _)| *key == name).map(|(_, sentence)| *sentence)
     };
     if delivery.lost.is_some() {
         return W::Lost;
     }
     if delivery.is_timer() {
-        return known(CHORES, delivery.chore).unwrap_or(W::OnTimer);
+        return lookup(TIMER_SENTENCES, delivery.chore).unwrap_or(W::OnTimer);
     }
-    // Some questions and their answers have one name: a kubelet is told, a machine is asked.
-    let told = matches!(role(delivery.to), Some(Seat::Kubelet(_)));
-    match (delivery.word, about) {
-        ("update" | "patch", _) if renews => W::Heartbeat,
+    // Some requests share a name with their response. The response is the one sent to the kubelet.
+    let to_kubelet = matches!(role(delivery.to), Some(Seat::Kubelet(_)));
+    match (delivery.word, object) {
+        ("update" | "patch", _) if is_heartbeat => W::Heartbeat,
         ("list", _) => W::List,
         ("get", Some((_, key))) if key.name.is_empty() => W::List,
         ("Response", None) => W::Done,
-        ("ImageStatus", _) if told => W::ImageTold,
-        ("NodeUse", _) if told => W::RoomTold,
+        ("ImageStatus", _) if to_kubelet => W::ImageTold,
+        ("NodeUse", _) if to_kubelet => W::RoomTold,
         ("Refused", _) if matches!(role(delivery.to), Some(Seat::Traffic(_))) => W::CallRefused,
-        (word, _) => known(WORDS, word).unwrap_or(W::Other),
+        (name, _) => lookup(MESSAGE_SENTENCES, name).unwrap_or(W::Other),
     }
 }
 
-/// Messages between processes.
-const WORDS: &[(&str, W)] = &[
+const MESSAGE_SENTENCES: &[(&str, W)] = &[
     ("get", W::Read),
     ("create", W::Create),
     ("update", W::Update),
@@ -152,8 +150,7 @@ const WORDS: &[(&str, W)] = &[
     ("kubectl", W::Command),
 ];
 
-/// What processes remind themselves of.
-const CHORES: &[(&str, W)] = &[
+const TIMER_SENTENCES: &[(&str, W)] = &[
     ("send", W::OnSend),
     ("check connection", W::OnConnection),
     ("connect", W::OnConnect),
@@ -215,9 +212,8 @@ mod tests {
     use crate::lab::{Options, Run};
     use crate::scenario::{Overrides, load};
 
-    /// Whatever is sent in these runs, and whoever reminds himself of something, has a sentence.
     #[test]
-    fn no_step_is_told_in_general_words() {
+    fn every_message_and_timer_has_a_specific_sentence() {
         for name in ["first-pod", "leader-election", "node-shutdown", "scale-up", "runtime-stopped"]
         {
             let file = format!("scenarios/{name}.ron");
@@ -226,14 +222,14 @@ mod tests {
             let mut run = Run::new(Arc::new(plan), Options::default()).expect("a run");
             let mut last = None;
             while run.step() {
-                let seen = run.seen().expect("it is observed");
-                let Some(delivery) = seen.tape.deliveries().next_back() else { continue };
+                let observation = run.seen().expect("it is observed");
+                let Some(delivery) = observation.tape.deliveries().next_back() else { continue };
                 if last == Some(delivery.id) {
                     continue;
                 }
                 last = Some(delivery.id);
-                let told = of(&seen.directory, delivery);
-                assert!(!matches!(told, W::Other | W::OnTimer), "{name}: {delivery:?}");
+                let sentence = sentence_for(&observation.directory, delivery);
+                assert!(!matches!(sentence, W::Other | W::OnTimer), "{name}: {delivery:?}");
             }
         }
     }

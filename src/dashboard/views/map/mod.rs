@@ -1,6 +1,7 @@
 //! The cluster map view: builds the picture of the cluster from the run.
 //!
-//! Above stands what Kubernetes believes, below what is true; both are read, neither is guessed.
+//! The top half shows the state reported to Kubernetes and the bottom half the actual state. Both are read
+//! from the run.
 //!
 //! | file | what lives there |
 //! |---|---|
@@ -40,126 +41,134 @@ use crate::api::ObjectKey;
 use crate::api::well_known_constants;
 use crate::cluster::Group;
 use crate::dashboard::page_model::{Block, Page, Target, Text};
-use crate::dashboard::picture::{CARDS_MAX, Cluster, Customers, Office, Picture, PodLook, Topic};
-use crate::dashboard::view_context::Scene;
+use crate::dashboard::picture::{
+    ClientSummary, ClusterPicture, ElectedComponent, LayerKind, MAX_NODE_CARDS, Picture,
+    PodDisplayState,
+};
+use crate::dashboard::view_context::ViewContext;
 use crate::texts::dashboard::views::cluster_map as words;
 
-pub(super) use etcd_member_state::{is_cut, leader, standing};
-pub(super) use tables_without_kubernetes::why as why_by_hand;
+pub(super) use etcd_member_state::{is_partitioned, leader, member_role};
+pub(super) use tables_without_kubernetes::explanation_page as why_by_hand;
 
 use super::View;
 use super::cluster_map_list;
 use super::shared_helpers::is_alive;
 
 pub(super) const VIEW: View = View::new("map", Some('1'), (words::NAME, words::HINT), page)
-    .opening(inside)
+    .with_detail_page(detail_page)
     .with_list("machines");
 
-/// The same as lines: all machines, or those of one zone, with everything that runs there.
-fn inside(scene: &Scene<'_>, target: &Target) -> Option<Page> {
-    if let Some(plan) = &scene.run.plan().by_hand {
-        return tables_without_kubernetes::inside(scene, plan, target);
+/// Opens a layer, or lists the machines of the cluster or of one zone with everything that runs on them.
+fn detail_page(cx: &ViewContext<'_>, target: &Target) -> Option<Page> {
+    if let Some(plan) = &cx.run.plan().by_hand {
+        return tables_without_kubernetes::detail_page(cx, plan, target);
     }
-    if let Some(subject) = Topic::ALL.into_iter().find(|own| own.target() == *target) {
-        return Some(page_about(scene, Some(subject)));
+    if let Some(subject) = LayerKind::ALL.into_iter().find(|topic| topic.target() == *target) {
+        return Some(page_for_topic(cx, Some(subject)));
     }
     let Target::Named(name) = target else { return None };
-    cluster_map_list::named(scene, name)
+    cluster_map_list::list_page_by_name(cx, name)
 }
 
-fn page(scene: &Scene<'_>) -> Page {
-    page_about(scene, None)
+fn page(cx: &ViewContext<'_>) -> Page {
+    page_for_topic(cx, None)
 }
 
-/// The map with the layer that was chosen by hand, or else with its own choice.
-fn page_about(scene: &Scene<'_>, subject: Option<Topic>) -> Page {
-    let Some(mut cluster) = model(scene, subject) else {
-        return tables_without_kubernetes::page(scene);
+/// Builds the map with the given layer, or selects a layer automatically.
+fn page_for_topic(cx: &ViewContext<'_>, subject: Option<LayerKind>) -> Page {
+    let Some(mut cluster) = build_picture(cx, subject) else {
+        return tables_without_kubernetes::page(cx);
     };
-    super::verdict::show_in(&mut cluster.head, scene);
+    super::verdict::add_to_headline(&mut cluster.head, cx);
     let title = Text::plain(cluster.head.says.as_str());
     Page { title, blocks: vec![Block::Picture(Picture::Cluster(Box::new(cluster)))] }
 }
 
-/// The picture; none where machines without Kubernetes are too many for one.
-pub(super) fn model(scene: &Scene<'_>, subject: Option<Topic>) -> Option<Cluster> {
-    let Some(plan) = &scene.run.plan().by_hand else { return Some(cluster(scene, subject)) };
-    (scene.run.plan().cluster.nodes.len() <= CARDS_MAX)
-        .then(|| without_kubernetes::shop(scene, plan))
+/// Returns `None` if a scenario without Kubernetes has too many machines to draw.
+pub(super) fn build_picture(
+    cx: &ViewContext<'_>,
+    subject: Option<LayerKind>,
+) -> Option<ClusterPicture> {
+    let Some(plan) = &cx.run.plan().by_hand else { return Some(build_cluster(cx, subject)) };
+    (cx.run.plan().cluster.nodes.len() <= MAX_NODE_CARDS)
+        .then(|| without_kubernetes::build_picture(cx, plan))
 }
 
-/// Everything that the picture shows.
-fn cluster(scene: &Scene<'_>, subject: Option<Topic>) -> Cluster {
-    let sets = workload_state::sets(scene, scene.run.plan().cluster.nodes.len() > CARDS_MAX);
-    let versions = workload_state::versions(&sets);
-    let etcd = etcd_member_state::members(scene);
-    let shut = etcd_member_state::shut(scene, &etcd);
-    let (queue, waiting) = pod_states::waiting(scene);
-    let mut cluster = Cluster {
-        zones: node_states::zones(scene, &versions),
+fn build_cluster(cx: &ViewContext<'_>, subject: Option<LayerKind>) -> ClusterPicture {
+    let sets = workload_state::rolling_replica_sets(
+        cx,
+        cx.run.plan().cluster.nodes.len() > MAX_NODE_CARDS,
+    );
+    let versions = workload_state::version_labels(&sets);
+    let etcd = etcd_member_state::members(cx);
+    let outage = etcd_member_state::write_outage(cx, &etcd);
+    let (queue, waiting) = pod_states::unscheduled_pods(cx);
+    let mut cluster = ClusterPicture {
+        zones: node_states::build_zones(cx, &versions),
         waiting,
         queue,
-        short: missing_pods::short(scene),
-        held: missing_pods::held(scene),
-        rollout: workload_state::rollout(scene, &sets, &versions),
-        customers: customers(scene),
-        seconds: scene.seen.flow.seconds().collect(),
-        log: recent_events::entries(scene),
+        short: missing_pods::find_rejected_creation(cx),
+        held: missing_pods::find_blocked_drain(cx),
+        rollout: workload_state::first_rollout(cx, &sets, &versions),
+        customers: client_totals(cx),
+        seconds: cx.seen.flow.seconds().collect(),
+        log: recent_events::entries(cx),
         etcd,
-        shut,
-        ..Cluster::default()
+        shut: outage,
+        ..ClusterPicture::default()
     };
-    cluster.ailing = pod_states::ailing(scene, cluster.is_crowded());
-    // Pods that wait for a node say already that not all work.
+    cluster.ailing = pod_states::first_hidden_failing_pod(cx, cluster.is_crowded());
+    // Pending pods already show that not all pods are running.
     if cluster.queue == 0 || !cluster.is_crowded() {
-        cluster.missing = missing_pods::missing(scene);
+        cluster.missing = missing_pods::count_missing(cx);
     }
-    let full = overloaded(&cluster);
-    cluster.scaler = workload_state::scaler(scene, full.as_deref());
-    // Who cannot write cannot keep a Lease: that is no trouble of its own.
+    let overloaded = first_overloaded_workload(&cluster);
+    cluster.scaler = workload_state::relevant_autoscaler(cx, overloaded.as_deref());
+    // Leases cannot be renewed during a write outage, so a lost Lease is not reported separately.
     if cluster.shut.is_none() {
-        cluster.idle = idle(scene);
-        cluster.strains = control_plane_degradation::strains(scene, &cluster.etcd);
+        cluster.idle = idle_components(cx);
+        cluster.strains = control_plane_degradation::collect_degradations(cx, &cluster.etcd);
     }
-    if cluster.customers.is_some_and(|own| own.late.lost > 0) {
-        cluster.loss = recent_events::last_loss(scene);
+    if cluster.customers.is_some_and(|customers| customers.late.lost > 0) {
+        cluster.loss = recent_events::last_lost_request(cx);
     }
-    cluster.routes = request_routes::routes(scene, &cluster);
-    cluster.countdowns = countdowns::countdowns(scene, &cluster);
-    let (layer, concerns) = layers::layer(scene, &cluster, subject);
+    cluster.routes = request_routes::build_routes(cx, &cluster);
+    cluster.countdowns = countdowns::collect_countdowns(cx, &cluster);
+    let (layer, concerns) = layers::build_layer(cx, &cluster, subject);
     cluster.layer = layer;
-    cluster.news = recent_events::news(scene, &cluster);
-    cluster.head = headline::headline(scene, &cluster, concerns);
-    cluster.head.step = last_step_sentence::sentence(scene);
+    cluster.news = recent_events::highlights(cx, &cluster);
+    cluster.head = headline::build_headline(cx, &cluster, concerns);
+    cluster.head.step = last_step_sentence::describe_last_step(cx);
     cluster
 }
 
-/// The first workload that cannot keep up.
-fn overloaded(cluster: &Cluster) -> Option<String> {
+fn first_overloaded_workload(cluster: &ClusterPicture) -> Option<String> {
     let mut pods = cluster.nodes().flat_map(|node| &node.pods);
-    pods.find(|pod| pod.look == PodLook::Full && !pod.lags).map(|pod| pod.name.clone())
+    pods.find(|pod| pod.look == PodDisplayState::Full && !pod.lags).map(|pod| pod.name.clone())
 }
 
-/// Work that somebody did and nobody does now: each is taken by the holder of a Lease.
-fn idle(scene: &Scene<'_>) -> Vec<Office> {
-    let world = scene.run.sim().world();
-    let begun = |lease: &'static str| {
+/// The leader-elected components that had a leader and now have none.
+fn idle_components(cx: &ViewContext<'_>) -> Vec<ElectedComponent> {
+    let world = cx.run.sim().world();
+    let has_lease = |lease: &'static str| {
         let key = ObjectKey::new(well_known_constants::NS_KUBE_SYSTEM, lease);
         world.find(Kind::Lease, &key).is_some()
     };
-    let works = |group: Group| world.leader(group, |slot| is_alive(scene, slot)).is_some();
-    let offices = [
-        (Office::Scheduler, Group::Scheduler, "kube-scheduler"),
-        (Office::Controllers, Group::Controllers, "kube-controller-manager"),
+    let has_leader = |group: Group| world.leader(group, |slot| is_alive(cx, slot)).is_some();
+    let components = [
+        (ElectedComponent::Scheduler, Group::Scheduler, "kube-scheduler"),
+        (ElectedComponent::Controllers, Group::Controllers, "kube-controller-manager"),
     ];
-    let idle = offices.into_iter().filter(|(_, group, lease)| !works(*group) && begun(lease));
-    idle.map(|(office, ..)| office).collect()
+    let idle =
+        components.into_iter().filter(|(_, group, lease)| !has_leader(*group) && has_lease(lease));
+    idle.map(|(component, ..)| component).collect()
 }
 
-fn customers(scene: &Scene<'_>) -> Option<Customers> {
-    let clients = scene.run.sim().world().clients();
-    let (served, lost) = scene.seen.metrics.all_requests();
+fn client_totals(cx: &ViewContext<'_>) -> Option<ClientSummary> {
+    let clients = cx.run.sim().world().clients();
+    let (served, lost) = cx.seen.metrics.all_requests();
     let rate: u64 = clients.iter().map(crate::traffic::Traffic::rate).sum();
-    let customers = Customers { rate, late: scene.seen.flow.sum_of_late(scene.run.now()), lost };
+    let customers = ClientSummary { rate, late: cx.seen.flow.sum_of_late(cx.run.now()), lost };
     (!clients.is_empty() && (rate > 0 || served + lost > 0)).then_some(customers)
 }

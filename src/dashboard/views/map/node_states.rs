@@ -11,76 +11,83 @@ use crate::api::Taint;
 use crate::api::well_known_constants;
 use crate::cluster::{Machine, Role as Seat};
 use crate::dashboard::page_model::Target;
-use crate::dashboard::picture::{Belief, CARDS_MAX, Fault, Node, PodLook, Zone};
-use crate::dashboard::view_context::Scene;
+use crate::dashboard::picture::{
+    MAX_NODE_CARDS, MachineFault, NodeView, PodDisplayState, ReportedStatus, ZoneView,
+};
+use crate::dashboard::view_context::ViewContext;
 use crate::dashboard::views::process_detail::is_control_plane;
-use crate::dashboard::views::shared_helpers::{in_order, last_heartbeat};
+use crate::dashboard::views::shared_helpers::{last_heartbeat, natural_sort_key};
 use crate::kernel::{ActorState, OrderedMap, OrderedSet, Slot, Span};
 use crate::observe::{Alike, Answers, What};
 use crate::runtime::Runtime;
 use crate::scenario::plan::NodePlan;
 use crate::wire::Note;
 
-use super::pod_states::{self, Versions};
+use super::pod_states::{self, VersionLabels};
 
-/// What is read once for all machines.
-struct Common {
+/// Data that is read once and shared by all nodes.
+struct NodeScanContext {
     answers: OrderedMap<Str, Answers>,
     api_servers: Vec<Slot>,
     grace: Span,
-    /// There are too many machines to look into each.
-    crowded: bool,
+    /// Whether there are too many nodes to inspect each one.
+    is_large: bool,
 }
 
-/// The workers by zone; machines of the control plane are no part of the picture.
+/// Groups the worker nodes by zone. Control plane nodes are not drawn.
 ///
-/// Every machine of the plan has its place from the beginning, so that a node never moves when
-/// others register or go.
-pub(super) fn zones(scene: &Scene<'_>, versions: &Versions) -> Vec<Zone> {
-    let zones = placed(scene);
-    let common = common(scene, zones.values().map(Vec::len).sum::<usize>() > CARDS_MAX);
-    let booting = scene.run.sim().world().booting();
-    let zone = |(name, mut places): (&str, Vec<(&str, Option<&Told>)>)| {
-        places.sort_by_cached_key(|(name, _)| in_order(name));
-        let room = places.len();
-        let there = places.into_iter().enumerate();
-        let nodes = there.filter_map(|(place, (name, told))| match told {
-            Some(told) => Some(node(scene, (place, told), &common, versions)),
-            None if booting.contains(name) => Some(boots((place, name), common.grace)),
-            None => unregistered(scene, (place, name), &common, versions),
+/// Every planned machine has a fixed position, so nodes do not move when others register or are deleted.
+pub(super) fn build_zones(cx: &ViewContext<'_>, versions: &VersionLabels) -> Vec<ZoneView> {
+    let zones = workers_by_zone(cx);
+    let shared = scan_context(cx, zones.values().map(Vec::len).sum::<usize>() > MAX_NODE_CARDS);
+    let booting = cx.run.sim().world().booting();
+    let zone = |(name, mut workers): (&str, Vec<(&str, Option<&Told>)>)| {
+        workers.sort_by_cached_key(|(name, _)| natural_sort_key(name));
+        let capacity = workers.len();
+        let indexed = workers.into_iter().enumerate();
+        let nodes = indexed.filter_map(|(index, (name, object))| match object {
+            Some(object) => Some(registered_node(cx, (index, object), &shared, versions)),
+            None if booting.contains(name) => Some(booting_node((index, name), shared.grace)),
+            None => unregistered_node(cx, (index, name), &shared, versions),
         });
         let target = Some(Target::Named(format!("zone/{name}")));
-        Zone { target, nodes: nodes.collect(), room, name: name.into() }
+        ZoneView { target, nodes: nodes.collect(), room: capacity, name: name.into() }
     };
     zones.into_iter().map(zone).collect()
 }
 
-/// The names of the workers by zone, each with its Node where it has registered.
-fn placed<'s>(scene: &Scene<'s>) -> OrderedMap<&'s str, Vec<(&'s str, Option<&'s Told>)>> {
-    let (directory, model) = (&scene.seen.directory, &scene.seen.model);
-    let told = |name: &str| {
+/// The worker names in each zone, with the Node object if the worker has registered.
+fn workers_by_zone<'s>(
+    cx: &ViewContext<'s>,
+) -> OrderedMap<&'s str, Vec<(&'s str, Option<&'s Told>)>> {
+    let (directory, model) = (&cx.seen.directory, &cx.seen.model);
+    let get_node = |name: &str| {
         let found = model.named(Kind::Node, KeyRef { namespace: "", name });
         found.and_then(Told::of).map(|node| &**node)
     };
     let mut zones: OrderedMap<&str, Vec<(&str, Option<&Told>)>> = OrderedMap::new();
-    let registers = |plan: &&NodePlan| plan.known.as_ref().is_none_or(|known| known.registers);
-    let cluster = &scene.run.plan().cluster;
+    let registers = |plan: &&NodePlan| plan.known.as_ref().is_none_or(|spec| spec.registers);
+    let cluster = &cx.run.plan().cluster;
     let spares = cluster.groups.iter().flat_map(|group| &group.spares);
     for plan in cluster.nodes.iter().chain(spares).filter(registers) {
         let name = plan.name.as_str();
-        zones.entry(zone_of(plan)).or_default().push((name, told(name)));
+        zones.entry(zone_of(plan)).or_default().push((name, get_node(name)));
     }
-    let rules = |host: &&Machine| {
+    let runs_control_plane = |host: &&Machine| {
         host.slots.iter().filter_map(|slot| directory.role(*slot)).any(is_control_plane)
     };
-    let planes = directory.machines().iter().take_while(rules).filter_map(|host| told(&host.name));
-    let planned: Vec<&Told> = zones.values().flatten().filter_map(|(_, told)| *told).collect();
-    // Nodes that were written by hand are sought only where there are any.
+    let planes = directory
+        .machines()
+        .iter()
+        .take_while(runs_control_plane)
+        .filter_map(|host| get_node(&host.name));
+    let planned: Vec<&Told> = zones.values().flatten().filter_map(|(_, object)| *object).collect();
+    // Search for manually created Nodes only if the counts show that some exist.
     if planned.len() + planes.count() < model.count(Kind::Node) {
         let planned: OrderedSet<&Str> = planned.iter().map(|node| &node.metadata.name).collect();
         for node in model.of::<Told>().filter(|node| !planned.contains(&node.metadata.name)) {
             let name = node.metadata.name.as_str();
-            if directory.machine(name).filter(rules).is_none() {
+            if directory.machine(name).filter(runs_control_plane).is_none() {
                 let zone = node
                     .metadata
                     .labels
@@ -93,7 +100,6 @@ fn placed<'s>(scene: &Scene<'s>) -> OrderedMap<&'s str, Vec<(&'s str, Option<&'s
     zones
 }
 
-/// The zone that a machine's labels tell of.
 fn zone_of(plan: &NodePlan) -> &str {
     if let Some(spec) = &plan.known {
         let labels = spec.known.as_ref().map_or(&spec.labels, |node| &node.metadata.labels);
@@ -104,28 +110,28 @@ fn zone_of(plan: &NodePlan) -> &str {
     plan.zone.as_ref().or(label).map_or("", String::as_str)
 }
 
-fn common(scene: &Scene<'_>, crowded: bool) -> Common {
-    let sim = scene.run.sim();
+fn scan_context(cx: &ViewContext<'_>, is_large: bool) -> NodeScanContext {
+    let sim = cx.run.sim();
     let world = sim.world();
-    let slots = (0..scene.seen.directory.counts().control_planes)
-        .map(|number| scene.seen.directory.slot(Seat::ApiServer(number)));
-    let mut answers = scene.seen.flow.of_late(scene.run.now());
-    waited_for(scene, &mut answers);
-    Common {
+    let slots = (0..cx.seen.directory.counts().control_planes)
+        .map(|number| cx.seen.directory.slot(Seat::ApiServer(number)));
+    let mut answers = cx.seen.flow.of_late(cx.run.now());
+    count_pending_as_lost(cx, &mut answers);
+    NodeScanContext {
         answers,
         api_servers: slots.filter(|slot| sim.state(*slot) == ActorState::Running).collect(),
         grace: world.silence_allowed().unwrap_or_default(),
-        crowded,
+        is_large,
     }
 }
 
-/// Requests on their way to a machine that answers nobody are lost, though the clients still wait.
-pub(super) fn waited_for(scene: &Scene<'_>, answers: &mut OrderedMap<Str, Answers>) {
-    let (sim, directory) = (scene.run.sim(), &scene.seen.directory);
+/// Counts in-flight requests to a crashed or frozen machine as lost, although the clients are still waiting.
+pub(super) fn count_pending_as_lost(cx: &ViewContext<'_>, answers: &mut OrderedMap<Str, Answers>) {
+    let (sim, directory) = (cx.run.sim(), &cx.seen.directory);
     for (machine, pod, _) in
         sim.world().clients().iter().flat_map(crate::traffic::Traffic::under_way)
     {
-        let pod = pod.and_then(|key| scene.seen.model.get(Kind::Pod, key));
+        let pod = pod.and_then(|key| cx.seen.model.get(Kind::Pod, key));
         let pod = pod.and_then(crate::api::Pod::of).map(|pod| pod.spec.node_name.clone());
         let name = pod.or_else(|| Some(directory.machine_of(machine)?.name.clone()));
         let Some(name) = name else { continue };
@@ -138,41 +144,41 @@ pub(super) fn waited_for(scene: &Scene<'_>, answers: &mut OrderedMap<Str, Answer
     }
 }
 
-/// A machine that works and has no Node: not yet, or no more.
-fn unregistered(
-    scene: &Scene<'_>,
-    (place, name): (usize, &str),
-    common: &Common,
-    versions: &Versions,
-) -> Option<Node> {
-    let world = scene.run.sim().world();
-    let was_known = scene.seen.facts.newest(Kind::Node, &ObjectKey::new("", name)).is_some();
-    if common.crowded && !was_known {
+/// A running machine whose Node object does not exist yet or was deleted.
+fn unregistered_node(
+    cx: &ViewContext<'_>,
+    (index, name): (usize, &str),
+    shared: &NodeScanContext,
+    versions: &VersionLabels,
+) -> Option<NodeView> {
+    let world = cx.run.sim().world();
+    let was_registered = cx.seen.facts.newest(Kind::Node, &ObjectKey::new("", name)).is_some();
+    if shared.is_large && !was_registered {
         return None;
     }
     world.runtime_of(name).filter(|slot| !world.has_no_machine(*slot))?;
-    let fault = fault(scene, name, common);
-    if fault.is_some_and(|own| !was_known || own == Fault::Dead) {
+    let fault = worst_fault(cx, name, shared);
+    if fault.is_some_and(|fault| !was_registered || fault == MachineFault::Dead) {
         return None;
     }
-    let mut node = boots((place, name), common.grace);
-    if was_known {
-        (node.belief, node.fault) = (Belief::Deleted, fault);
-        node.answers = common.answers.get(name).copied().unwrap_or_default();
-        if !common.crowded {
-            node.pods = pod_states::aboard(scene, &node.name, fault, versions);
+    let mut node = booting_node((index, name), shared.grace);
+    if was_registered {
+        (node.belief, node.fault) = (ReportedStatus::Deleted, fault);
+        node.answers = shared.answers.get(name).copied().unwrap_or_default();
+        if !shared.is_large {
+            node.pods = pod_states::pods_on_node(cx, &node.name, fault, versions);
         }
     }
     Some(node)
 }
 
-/// A machine that was switched on, or ordered from a cloud, and is no node yet.
-fn boots((place, name): (usize, &str), grace: Span) -> Node {
-    Node {
+/// A machine that was powered on or requested from the cloud and has not registered yet.
+fn booting_node((index, name): (usize, &str), grace: Span) -> NodeView {
+    NodeView {
         target: Target::Object(Kind::Node, ObjectKey::new("", name)),
         name: name.into(),
-        place,
-        belief: Belief::Nothing,
+        place: index,
+        belief: ReportedStatus::Nothing,
         beat: None,
         grace,
         fault: None,
@@ -186,109 +192,116 @@ fn boots((place, name): (usize, &str), grace: Span) -> Node {
     }
 }
 
-fn node(
-    scene: &Scene<'_>,
-    (place, told): (usize, &Told),
-    common: &Common,
-    versions: &Versions,
-) -> Node {
-    let name = &told.metadata.name;
-    let belief = match told.status.conditions.status(&well_known_constants::READY) {
-        Some(ConditionStatus::True) => Belief::Ready,
-        Some(ConditionStatus::False) | None => Belief::NotReady,
-        Some(ConditionStatus::Unknown) => Belief::Unknown,
+fn registered_node(
+    cx: &ViewContext<'_>,
+    (index, object): (usize, &Told),
+    shared: &NodeScanContext,
+    versions: &VersionLabels,
+) -> NodeView {
+    let name = &object.metadata.name;
+    let reported = match object.status.conditions.status(&well_known_constants::READY) {
+        Some(ConditionStatus::True) => ReportedStatus::Ready,
+        Some(ConditionStatus::False) | None => ReportedStatus::NotReady,
+        Some(ConditionStatus::Unknown) => ReportedStatus::Unknown,
     };
-    let fault = fault(scene, name, common);
-    let pods =
-        if common.crowded { Vec::new() } else { pod_states::aboard(scene, name, fault, versions) };
-    // Among thousands only those in trouble are asked for their heartbeats, and none for its room.
-    let is_told = !common.crowded || fault.is_some() || belief != Belief::Ready;
-    let beat = is_told.then(|| last_heartbeat(scene, name)).flatten();
-    let cpu = (!common.crowded)
-        .then(|| told.status.allocatable.get(&well_known_constants::CPU))
+    let fault = worst_fault(cx, name, shared);
+    let pods = if shared.is_large {
+        Vec::new()
+    } else {
+        pod_states::pods_on_node(cx, name, fault, versions)
+    };
+    // In a large cluster, read heartbeats only for unhealthy nodes, and skip allocatable CPU.
+    let needs_heartbeat = !shared.is_large || fault.is_some() || reported != ReportedStatus::Ready;
+    let heartbeat = needs_heartbeat.then(|| last_heartbeat(cx, name)).flatten();
+    let cpu = (!shared.is_large)
+        .then(|| object.status.allocatable.get(&well_known_constants::CPU))
         .flatten();
     let cpu = cpu.map_or(0, |cpu| cpu.milli_value());
-    let mut answers = common.answers.get(name).copied().unwrap_or_default();
-    // What was answered before the machine fell silent is no answer of the dead.
-    if matches!(fault, Some(Fault::Dead | Fault::Frozen)) && answers.lost > 0 {
+    let mut answers = shared.answers.get(name).copied().unwrap_or_default();
+    // Do not credit a dead node with requests that it served before it failed.
+    if matches!(fault, Some(MachineFault::Dead | MachineFault::Frozen)) && answers.lost > 0 {
         answers.served = 0;
     }
-    Node {
-        target: Target::Object(Kind::Node, told.metadata.key()),
+    NodeView {
+        target: Target::Object(Kind::Node, object.metadata.key()),
         name: name.clone(),
-        place,
-        belief,
-        beat: beat.map(|at| scene.run.now().since(at)),
-        grace: common.grace,
+        place: index,
+        belief: reported,
+        beat: heartbeat.map(|at| cx.run.now().since(at)),
+        grace: shared.grace,
         fault,
-        was_shut_down: fault == Some(Fault::Dead) && was_shut_down(scene, name),
-        cordoned: told.spec.unschedulable,
-        pressure: pressure(told),
+        was_shut_down: fault == Some(MachineFault::Dead) && was_shut_down(cx, name),
+        cordoned: object.spec.unschedulable,
+        pressure: pressure_condition(object),
         pods,
         cpu,
-        taken: if common.crowded { 0 } else { asked(scene, name) },
+        taken: if shared.is_large { 0 } else { requested_cpu(cx, name) },
         answers,
     }
 }
 
-/// Whether the last that was done to a machine was an orderly shutdown.
-fn was_shut_down(scene: &Scene<'_>, name: &str) -> bool {
-    let last = scene.seen.facts.fault_on(name).and_then(|id| scene.seen.facts.get(id));
-    last.is_some_and(|own| matches!(own.what, What::Noted(Note::Fault { name: "off", .. })))
+/// Whether the machine's latest fault was a graceful shutdown.
+fn was_shut_down(cx: &ViewContext<'_>, name: &str) -> bool {
+    let last = cx.seen.facts.fault_on(name).and_then(|id| cx.seen.facts.get(id));
+    last.is_some_and(|fact| matches!(fact.what, What::Noted(Note::Fault { name: "off", .. })))
 }
 
-/// The first thing that runs short. The taint tells: most nodes have none, and need no second look.
-fn pressure(node: &Told) -> Option<Str> {
-    static ALL: [(Str, Str); 3] = [
+/// The node's first pressure condition. Checks the taints, which is fast because most nodes have none.
+fn pressure_condition(node: &Told) -> Option<Str> {
+    static PRESSURE_TAINTS: [(Str, Str); 3] = [
         (well_known_constants::TAINT_MEMORY_PRESSURE, well_known_constants::MEMORY_PRESSURE),
         (well_known_constants::TAINT_DISK_PRESSURE, well_known_constants::DISK_PRESSURE),
         (well_known_constants::TAINT_PID_PRESSURE, well_known_constants::PID_PRESSURE),
     ];
-    let named = |taint: &Taint| ALL.iter().find(|(key, _)| *key == taint.key);
-    node.spec.taints.iter().find_map(named).map(|(_, condition)| condition.clone())
+    let lookup = |taint: &Taint| PRESSURE_TAINTS.iter().find(|(key, _)| *key == taint.key);
+    node.spec.taints.iter().find_map(lookup).map(|(_, condition)| condition.clone())
 }
 
-/// Processors that all pods of a node ask for.
-fn asked(scene: &Scene<'_>, name: &str) -> i64 {
-    Alike::asked(scene.seen.model.tally().on(name)).cpu
+/// The total CPU requests of a node's pods.
+fn requested_cpu(cx: &ViewContext<'_>, name: &str) -> i64 {
+    Alike::asked(cx.seen.model.tally().on(name)).cpu
 }
 
-/// What is wrong with a machine, the worst first.
-fn fault(scene: &Scene<'_>, name: &str, common: &Common) -> Option<Fault> {
-    let (sim, directory) = (scene.run.sim(), &scene.seen.directory);
+fn worst_fault(cx: &ViewContext<'_>, name: &str, shared: &NodeScanContext) -> Option<MachineFault> {
+    let (sim, directory) = (cx.run.sim(), &cx.seen.directory);
     let host = directory.machine(name)?;
-    let find = |wanted: fn(Seat) -> bool| {
-        let is = |slot: &&Slot| directory.role(**slot).is_some_and(wanted);
-        host.slots.iter().find(is).copied()
+    let find = |predicate: fn(Seat) -> bool| {
+        let has_role = |slot: &&Slot| directory.role(**slot).is_some_and(predicate);
+        host.slots.iter().find(has_role).copied()
     };
     let machine = find(|seat| matches!(seat, Seat::Runtime(_)))?;
     let kubelet = find(|seat| matches!(seat, Seat::Kubelet(_)))?;
     match sim.state(machine) {
-        ActorState::Crashed => return Some(Fault::Dead),
-        ActorState::Paused => return Some(Fault::Frozen),
+        ActorState::Crashed => return Some(MachineFault::Dead),
+        ActorState::Paused => return Some(MachineFault::Frozen),
         ActorState::Running => {}
     }
     let severed = |slot: &Slot| sim.links().severs(kubelet, *slot);
     let balancer = directory.slot(Seat::Balancer);
-    let servers = &common.api_servers;
+    let servers = &shared.api_servers;
     if !servers.is_empty() && (servers.iter().all(severed) || severed(&balancer)) {
-        return Some(Fault::Cut);
+        return Some(MachineFault::Cut);
     }
     match sim.state(kubelet) {
-        ActorState::Crashed => Some(Fault::KubeletDead),
-        ActorState::Paused => Some(Fault::KubeletFrozen),
+        ActorState::Crashed => Some(MachineFault::KubeletDead),
+        ActorState::Paused => Some(MachineFault::KubeletFrozen),
         ActorState::Running => {
-            // Among thousands only those that were ever struck are looked into.
-            let spared = common.crowded && scene.seen.facts.fault_on(name).is_none();
-            let works = spared || sim.world().runtime(name).is_none_or(Runtime::daemon_up);
+            // In a large cluster, inspect only nodes that have had a fault.
+            let never_faulted = shared.is_large && cx.seen.facts.fault_on(name).is_none();
+            let is_up = never_faulted || sim.world().runtime(name).is_none_or(Runtime::daemon_up);
             let proxy = find(|seat| matches!(seat, Seat::Proxy(_)));
             let has_stopped = proxy.is_some_and(|slot| sim.state(slot) != ActorState::Running);
-            if works { has_stopped.then_some(Fault::ProxyDead) } else { Some(Fault::RuntimeDead) }
+            if is_up {
+                has_stopped.then_some(MachineFault::ProxyDead)
+            } else {
+                Some(MachineFault::RuntimeDead)
+            }
         }
     }
 }
 
-/// Whether a pod on a machine with this fault answers nobody, whatever it did before.
-pub(super) fn silenced(fault: Option<Fault>) -> Option<PodLook> {
-    matches!(fault, Some(Fault::Dead | Fault::Frozen)).then_some(PodLook::Gone)
+/// The state shown for all pods of a crashed or frozen machine, regardless of their previous state.
+pub(super) fn pod_state_for_fault(fault: Option<MachineFault>) -> Option<PodDisplayState> {
+    matches!(fault, Some(MachineFault::Dead | MachineFault::Frozen))
+        .then_some(PodDisplayState::Gone)
 }

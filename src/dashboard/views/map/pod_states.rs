@@ -8,176 +8,192 @@ use crate::api::Str;
 use crate::api::well_known_constants;
 use crate::api::{Event, Kind, PodPhase, Time};
 use crate::dashboard::page_model::Target;
-use crate::dashboard::picture::{Ailing, Fault, Lack, Pod, PodLook, Waiting};
-use crate::dashboard::view_context::Scene;
+use crate::dashboard::picture::{
+    MachineFault, PendingPodView, PendingReason, PodDisplayState, PodView, UnhealthyPod,
+};
+use crate::dashboard::view_context::ViewContext;
 use crate::kernel::{OrderedMap, OrderedSet, Span};
 use crate::narration::fact_sentence::workload_of;
 use crate::observe::{Asked, Health, PodState, is_of_system};
 use crate::runtime::Life;
 
-use super::node_states::silenced;
+use super::node_states::pod_state_for_fault;
 
-/// The version of each ReplicaSet whose Deployment has two, and whether it is the newer one.
-pub(super) type Versions = OrderedMap<ObjectKey, (String, bool)>;
+/// The version label of each ReplicaSet in a rollout, and whether it is the newest.
+pub(super) type VersionLabels = OrderedMap<ObjectKey, (String, bool)>;
 
-/// A pod that lets requests wait longer than this works as fast as it may.
-const FULL: Span = Span::millis(250);
+/// A pod whose requests wait longer than this is shown as overloaded.
+const OVERLOAD_LATENCY: Span = Span::millis(250);
 
-/// A pod that has not begun after so long is held up by something.
-const PATIENCE: Span = Span::secs(10);
-/// The reasons of Events that say by what.
-const HINDRANCES: [&str; 3] = ["FailedAttachVolume", "FailedCreatePodSandBox", "FailedMount"];
+/// A pod that has not started within this time may be stuck.
+const STUCK_TIMEOUT: Span = Span::secs(10);
+/// The Event reasons that explain why a pod is stuck.
+const STUCK_REASONS: [&str; 3] = ["FailedAttachVolume", "FailedCreatePodSandBox", "FailedMount"];
 
-/// Pods that are told as waiting; the others are counted.
+/// The maximum number of pending pods to list. The rest are only counted.
 const WAITING_MAX: usize = 200;
 
-/// The pods of a machine as they are, whoever knows of it.
-pub(super) fn aboard(
-    scene: &Scene<'_>,
+/// The actual state of a node's pods, regardless of what has been reported.
+pub(super) fn pods_on_node(
+    cx: &ViewContext<'_>,
     node: &Str,
-    fault: Option<Fault>,
-    versions: &Versions,
-) -> Vec<Pod> {
-    let there = scene.run.sim().world().aboard(node, scene.run.now());
-    let mut known = OrderedSet::new();
-    let mut all = Vec::new();
-    for (pod, life) in &there {
-        known.insert(pod.metadata.uid);
-        // What the API server has of it is newer than what the machine was told.
+    fault: Option<MachineFault>,
+    versions: &VersionLabels,
+) -> Vec<PodView> {
+    let running = cx.run.sim().world().aboard(node, cx.run.now());
+    let mut running_uids = OrderedSet::new();
+    let mut pods = Vec::new();
+    for (pod, activity) in &running {
+        running_uids.insert(pod.metadata.uid);
+        // Prefer the API server's copy, which is newer than the node's.
         let key = pod.metadata.key();
-        let told = scene.seen.model.get(Kind::Pod, &key).and_then(Told::of);
-        let told = told.filter(|told| told.metadata.uid == pod.metadata.uid);
-        let told = told.map_or(&**pod, |told| &**told);
-        let look = silenced(fault).or_else(|| look(told, *life));
-        all.extend(look.map(|look| (told, look)));
+        let object = cx.seen.model.get(Kind::Pod, &key).and_then(Told::of);
+        let object = object.filter(|object| object.metadata.uid == pod.metadata.uid);
+        let object = object.map_or(&**pod, |object| &**object);
+        let display = pod_state_for_fault(fault).or_else(|| display_state(object, *activity));
+        pods.extend(display.map(|display| (object, display)));
     }
-    let unseen = scene.seen.model.pods_on(node).filter(|pod| !known.contains(&pod.metadata.uid));
-    let untouched = |pod: &&Told| !pod.is_terminal();
-    for told in unseen.filter(untouched) {
-        let look = silenced(fault).or_else(|| look(told, Life::Rests));
-        all.extend(look.map(|look| (told, look)));
+    let not_started =
+        cx.seen.model.pods_on(node).filter(|pod| !running_uids.contains(&pod.metadata.uid));
+    let is_active = |pod: &&Told| !pod.is_terminal();
+    for object in not_started.filter(is_active) {
+        let display = pod_state_for_fault(fault).or_else(|| display_state(object, Life::Rests));
+        pods.extend(display.map(|display| (object, display)));
     }
-    all.retain(|(pod, _)| pod.metadata.namespace != well_known_constants::NS_KUBE_SYSTEM);
-    // The newest stands last, so that those before it stay where they are.
-    all.sort_by_key(|(pod, _)| (pod.metadata.creation_timestamp, pod.metadata.name.clone()));
-    let drawn = |(told, look): (&Told, PodLook)| {
-        let mut own = pod(scene, told, look, versions);
-        own.lags = there
-            .iter()
-            .any(|(it, life)| *life == Life::Lags && it.metadata.uid == told.metadata.uid);
-        if let Some(word) = (look == PodLook::Starts(0)).then(|| held_up(scene, told)).flatten() {
-            (own.look, own.word) = (PodLook::Broken, word);
+    pods.retain(|(pod, _)| pod.metadata.namespace != well_known_constants::NS_KUBE_SYSTEM);
+    // Sort the newest pod last, so existing pods keep their positions.
+    pods.sort_by_key(|(pod, _)| (pod.metadata.creation_timestamp, pod.metadata.name.clone()));
+    let to_tile = |(object, display): (&Told, PodDisplayState)| {
+        let mut tile = build_pod(cx, object, display, versions);
+        tile.lags = running.iter().any(|(pod, activity)| {
+            *activity == Life::Lags && pod.metadata.uid == object.metadata.uid
+        });
+        if let Some(reason) =
+            (display == PodDisplayState::Starts(0)).then(|| stuck_reason(cx, object)).flatten()
+        {
+            (tile.look, tile.word) = (PodDisplayState::Broken, reason);
         }
-        own
+        tile
     };
-    all.into_iter().map(drawn).collect()
+    pods.into_iter().map(to_tile).collect()
 }
 
-/// Why a pod has long been unable to begin. Its status says only `ContainerCreating`; an Event knows more.
-fn held_up(scene: &Scene<'_>, told: &Told) -> Option<String> {
-    let is_young = |born: Time| scene.run.now().since(born.0) < PATIENCE;
-    if told.status.phase != PodPhase::Pending
-        || told.metadata.creation_timestamp.is_none_or(is_young)
+/// The reason from the latest Event of a stuck pod. Its status shows only `ContainerCreating`.
+fn stuck_reason(cx: &ViewContext<'_>, object: &Told) -> Option<String> {
+    let is_new = |created: Time| cx.run.now().since(created.0) < STUCK_TIMEOUT;
+    if object.status.phase != PodPhase::Pending
+        || object.metadata.creation_timestamp.is_none_or(is_new)
     {
         return None;
     }
     let events =
-        scene.seen.model.in_namespace(Kind::Event, &told.metadata.namespace).filter_map(Event::of);
-    let own = events.filter(|it| it.involved_object.uid == told.metadata.uid);
-    let last = own.max_by_key(|it| it.metadata.resource_version)?;
-    HINDRANCES.contains(&last.reason.as_str()).then(|| last.reason.to_string())
+        cx.seen.model.in_namespace(Kind::Event, &object.metadata.namespace).filter_map(Event::of);
+    let related = events.filter(|event| event.involved_object.uid == object.metadata.uid);
+    let last = related.max_by_key(|event| event.metadata.resource_version)?;
+    STUCK_REASONS.contains(&last.reason.as_str()).then(|| last.reason.to_string())
 }
 
-/// How a pod stands; none when it has done its work.
-fn look(told: &Told, life: Life) -> Option<PodLook> {
-    let state = PodState::of(told);
-    Some(match life {
-        Life::Fetches(part) => PodLook::Starts(part / 2),
-        Life::Starts(part) => PodLook::Starts(500 + part / 2),
-        // One container works, and another does not.
-        Life::Works(_) if state.health == Health::Bad && told.spec.containers.len() > 1 => {
-            PodLook::Broken
+/// Returns `None` for a pod that has finished.
+fn display_state(object: &Told, activity: Life) -> Option<PodDisplayState> {
+    let state = PodState::of(object);
+    Some(match activity {
+        Life::Fetches(progress) => PodDisplayState::Starts(progress / 2),
+        Life::Starts(progress) => PodDisplayState::Starts(500 + progress / 2),
+        // One container is running and another is failing.
+        Life::Works(_) if state.health == Health::Bad && object.spec.containers.len() > 1 => {
+            PodDisplayState::Broken
         }
-        Life::Works(wait) if wait > FULL => PodLook::Full,
-        Life::Works(_) => PodLook::Works,
-        Life::Lags => PodLook::Full,
-        Life::Hangs => PodLook::Broken,
-        Life::Ends => PodLook::Ends,
+        Life::Works(wait) if wait > OVERLOAD_LATENCY => PodDisplayState::Full,
+        Life::Works(_) => PodDisplayState::Works,
+        Life::Lags => PodDisplayState::Full,
+        Life::Hangs => PodDisplayState::Broken,
+        Life::Ends => PodDisplayState::Ends,
         Life::Rests if state.ended => return None,
-        Life::Rests if state.health == Health::Bad => PodLook::Broken,
-        Life::Rests if told.metadata.is_terminating() => PodLook::Ends,
-        Life::Rests => PodLook::Starts(0),
+        Life::Rests if state.health == Health::Bad => PodDisplayState::Broken,
+        Life::Rests if object.metadata.is_terminating() => PodDisplayState::Ends,
+        Life::Rests => PodDisplayState::Starts(0),
     })
 }
 
-fn pod(scene: &Scene<'_>, told: &Told, look: PodLook, versions: &Versions) -> Pod {
-    let owner = told.metadata.controller();
-    let set = owner.map(|set| ObjectKey::new(told.metadata.namespace.clone(), set.name.clone()));
+fn build_pod(
+    cx: &ViewContext<'_>,
+    object: &Told,
+    display: PodDisplayState,
+    versions: &VersionLabels,
+) -> PodView {
+    let owner = object.metadata.controller();
+    let set = owner.map(|set| ObjectKey::new(object.metadata.namespace.clone(), set.name.clone()));
     let version = set.and_then(|set| versions.get(&set));
-    Pod {
-        target: Target::Object(Kind::Pod, told.metadata.key()),
-        name: name(scene, told),
+    PodView {
+        target: Target::Object(Kind::Pod, object.metadata.key()),
+        name: display_name(cx, object),
         version: version.map(|(version, _)| version.clone()),
         new: version.is_some_and(|(_, new)| *new),
-        look,
-        word: PodState::of(told).word.into_owned(),
-        cpu: Asked::of(told).cpu,
+        look: display,
+        word: PodState::of(object).word.into_owned(),
+        cpu: Asked::of(object).cpu,
         lags: false,
-        // A StatefulSet waits until the old pod is known to be gone; a DaemonSet's belongs there.
+        // A StatefulSet waits until the old pod is confirmed deleted, and a DaemonSet pod is tied to its
+        // node.
         replaced: owner.is_some_and(|owner| {
             matches!(owner.kind, Kind::ReplicaSet | Kind::ReplicationController | Kind::Job)
         }),
     }
 }
 
-/// The first pod that does not work and is not drawn: one of the system, or any among very many machines.
-pub(super) fn ailing(scene: &Scene<'_>, crowded: bool) -> Option<Ailing> {
-    let model = &scene.seen.model;
+/// The first failing pod, if it is not drawn because it is a system pod or the cluster is large.
+pub(super) fn first_hidden_failing_pod(
+    cx: &ViewContext<'_>,
+    is_large: bool,
+) -> Option<UnhealthyPod> {
+    let model = &cx.seen.model;
     let (count, key) = model.backlog().failing()?;
-    let told = model.get(Kind::Pod, key).and_then(Told::of)?;
-    (crowded || is_of_system(told)).then(|| Ailing {
+    let object = model.get(Kind::Pod, key).and_then(Told::of)?;
+    (is_large || is_of_system(object)).then(|| UnhealthyPod {
         target: Target::Object(Kind::Pod, key.clone()),
-        name: name(scene, told),
-        word: PodState::of(told).word.into_owned(),
-        among: crowded.then_some(count),
+        name: display_name(cx, object),
+        word: PodState::of(object).word.into_owned(),
+        among: is_large.then_some(count),
     })
 }
 
-/// What people call a pod: its Deployment; its own name where that tells it from the others.
-fn name(scene: &Scene<'_>, told: &Told) -> String {
-    let key = told.metadata.key();
-    let owner = told.metadata.controller().filter(|owner| owner.kind != Kind::StatefulSet);
+/// The name of the pod's workload, or the pod's name for StatefulSet and standalone pods.
+fn display_name(cx: &ViewContext<'_>, object: &Told) -> String {
+    let key = object.metadata.key();
+    let owner = object.metadata.controller().filter(|owner| owner.kind != Kind::StatefulSet);
     match owner {
         Some(owner) => {
             let owner = format!("{}/{}", owner.kind.name(), owner.name);
-            workload_of(Kind::Pod, &key, Some(&owner), scene.seen)
+            workload_of(Kind::Pod, &key, Some(&owner), cx.seen)
         }
-        None => crate::dashboard::views::shared_helpers::shown(&key),
+        None => crate::dashboard::views::shared_helpers::display_key(&key),
     }
 }
 
-/// Pods without a node: how many, and the first of them.
-pub(super) fn waiting(scene: &Scene<'_>) -> (usize, Vec<Waiting>) {
-    let model = &scene.seen.model;
-    let waits = model.tally().on("").iter().filter(|alike| alike.state.health == Health::Waiting);
-    let count = waits.map(|alike| alike.pods).sum();
-    let all = model.backlog().waiting().take(WAITING_MAX);
-    let all = all.filter_map(|key| model.get(Kind::Pod, key).and_then(Told::of));
-    let waiting = |told: &Told| Waiting {
-        target: Target::Object(Kind::Pod, told.metadata.key()),
-        name: name(scene, told),
-        lack: lack(told.status.conditions.get(&well_known_constants::POD_SCHEDULED)),
-        cpu: Asked::of(told).cpu,
+/// The number of unscheduled pods, and the first `WAITING_MAX` of them.
+pub(super) fn unscheduled_pods(cx: &ViewContext<'_>) -> (usize, Vec<PendingPodView>) {
+    let model = &cx.seen.model;
+    let groups = model.tally().on("").iter().filter(|group| group.state.health == Health::Waiting);
+    let count = groups.map(|group| group.pods).sum();
+    let pods = model.backlog().waiting().take(WAITING_MAX);
+    let pods = pods.filter_map(|key| model.get(Kind::Pod, key).and_then(Told::of));
+    let waiting = |object: &Told| PendingPodView {
+        target: Target::Object(Kind::Pod, object.metadata.key()),
+        name: display_name(cx, object),
+        lack: pending_reason(object.status.conditions.get(&well_known_constants::POD_SCHEDULED)),
+        cpu: Asked::of(object).cpu,
     };
-    (count, all.map(|told| waiting(told)).collect())
+    (count, pods.map(|object| waiting(object)).collect())
 }
 
-/// What the scheduler said.
-fn lack(condition: Option<&Condition>) -> Lack {
+/// Derives why a pod is pending from its `PodScheduled` condition.
+fn pending_reason(condition: Option<&Condition>) -> PendingReason {
     match condition {
-        None => Lack::Look,
-        Some(said) if said.message.contains("Insufficient cpu") => Lack::Cpu,
-        Some(said) if said.message.contains("Insufficient memory") => Lack::Memory,
-        Some(_) => Lack::Match,
+        None => PendingReason::Look,
+        Some(condition) if condition.message.contains("Insufficient cpu") => PendingReason::Cpu,
+        Some(condition) if condition.message.contains("Insufficient memory") => {
+            PendingReason::Memory
+        }
+        Some(_) => PendingReason::Match,
     }
 }

@@ -6,8 +6,8 @@ use crate::api::Pod;
 use crate::api::Resource as _;
 use crate::api::Str;
 use crate::dashboard::page_model::Target;
-use crate::dashboard::picture::{Cluster, Entry};
-use crate::dashboard::view_context::Scene;
+use crate::dashboard::picture::{ClusterPicture, RecentEvent};
+use crate::dashboard::view_context::ViewContext;
 use crate::kernel::{SimTime, Span};
 use crate::narration::fact_sentence::{one_sentence, workload_of};
 use crate::narration::number_format;
@@ -17,40 +17,42 @@ use crate::texts::Lang;
 use crate::texts::dashboard::views::cluster_picture::Log as W;
 use crate::wire::Note;
 
-/// So many are told.
-const ENTRIES: usize = 3;
-/// So many facts are looked through.
-const FACTS: usize = 3_000;
-/// What happened so long ago is no news any more.
-const NEWS: Span = Span::secs(1);
-/// Losses with less than this between them are one story, and its beginning is told.
-const STREAK: Span = Span::secs(10);
+const ENTRIES_MAX: usize = 3;
+const SCANNED_FACTS_MAX: usize = 3_000;
+const HIGHLIGHT_DURATION: Span = Span::secs(1);
+/// Lost requests closer together than this form one streak. Only its first loss is reported.
+const LOSS_STREAK_GAP: Span = Span::secs(10);
 
-/// The last things that changed the picture, the newest last.
-pub(in crate::dashboard::views) fn entries(scene: &Scene<'_>) -> Vec<Entry> {
-    last(scene, ENTRIES)
+/// The latest events that changed the map, oldest first.
+pub(in crate::dashboard::views) fn entries(cx: &ViewContext<'_>) -> Vec<RecentEvent> {
+    latest_entries(cx, ENTRIES_MAX)
 }
 
-/// The same, at most `most` of them.
-pub(in crate::dashboard::views) fn last(scene: &Scene<'_>, most: usize) -> Vec<Entry> {
-    let mut found: Vec<(FactId, Entry)> = Vec::new();
-    // The beginning of the losses that are being gone back over.
-    let mut lost: Option<(SimTime, (FactId, Entry))> = None;
-    let all = u32::try_from(scene.seen.facts.len()).unwrap_or(u32::MAX);
-    for id in (0..all).rev().take(FACTS).map(FactId) {
-        let Some(fact) = scene.seen.facts.get(id) else { continue };
-        if lost.as_ref().is_some_and(|(at, _)| at.since(fact.at) > STREAK) {
+/// Like `entries`, but returns at most `max` entries.
+pub(in crate::dashboard::views) fn latest_entries(
+    cx: &ViewContext<'_>,
+    max: usize,
+) -> Vec<RecentEvent> {
+    let mut found: Vec<(FactId, RecentEvent)> = Vec::new();
+    // The earliest loss found so far in the current streak.
+    let mut lost: Option<(SimTime, (FactId, RecentEvent))> = None;
+    let total = u32::try_from(cx.seen.facts.len()).unwrap_or(u32::MAX);
+    for id in (0..total).rev().take(SCANNED_FACTS_MAX).map(FactId) {
+        let Some(fact) = cx.seen.facts.get(id) else { continue };
+        if lost.as_ref().is_some_and(|(at, _)| at.since(fact.at) > LOSS_STREAK_GAP) {
             found.extend(lost.take().map(|(_, entry)| entry));
         }
-        if found.len() >= most {
+        if found.len() >= max {
             break;
         }
-        let told = tell(fact, &scene.seen.directory);
-        let Some((is_loss, text)) = told.iter().find_map(|one| line(scene, (id, fact), one)) else {
+        let described = tell(fact, &cx.seen.directory);
+        let Some((is_loss, text)) =
+            described.iter().find_map(|fields| format_event_line(cx, (id, fact), fields))
+        else {
             continue;
         };
-        let at = number_format::moment(scene.lang, fact.at);
-        let entry = Entry { target: Target::Fact(id), at, text };
+        let at = number_format::moment(cx.lang, fact.at);
+        let entry = RecentEvent { target: Target::Fact(id), at, text };
         if is_loss {
             lost = Some((fact.at, (id, entry)));
         } else if let Some(last) = found.last_mut().filter(|(_, last)| last.text == entry.text) {
@@ -61,41 +63,52 @@ pub(in crate::dashboard::views) fn last(scene: &Scene<'_>, most: usize) -> Vec<E
     }
     found.extend(lost.map(|(_, entry)| entry));
     found.sort_by_key(|(id, _)| *id);
-    let found = found.split_off(found.len().saturating_sub(most));
+    let found = found.split_off(found.len().saturating_sub(max));
     found.into_iter().map(|(_, entry)| entry).collect()
 }
 
-/// The last request that was lost.
-pub(super) fn last_loss(scene: &Scene<'_>) -> Option<Target> {
-    newest(scene, |own| matches!(&own.what, What::Noted(Note::Request(it)) if it.lost.is_some()))
+pub(super) fn last_lost_request(cx: &ViewContext<'_>) -> Option<Target> {
+    find_newest_fact(
+        cx,
+        |fact| matches!(&fact.what, What::Noted(Note::Request(request)) if request.lost.is_some()),
+    )
 }
 
-/// The newest fact of a sort, unless it is long ago.
-pub(super) fn newest(scene: &Scene<'_>, is_it: impl Fn(&Fact) -> bool) -> Option<Target> {
-    let facts = &scene.seen.facts;
-    let mut ids = (0..u32::try_from(facts.len()).unwrap_or(u32::MAX)).rev().take(FACTS).map(FactId);
-    ids.find(|id| facts.get(*id).is_some_and(&is_it)).map(Target::Fact)
+/// Finds the newest matching fact among the last `SCANNED_FACTS_MAX`.
+pub(super) fn find_newest_fact(
+    cx: &ViewContext<'_>,
+    predicate: impl Fn(&Fact) -> bool,
+) -> Option<Target> {
+    let facts = &cx.seen.facts;
+    let mut ids = (0..u32::try_from(facts.len()).unwrap_or(u32::MAX))
+        .rev()
+        .take(SCANNED_FACTS_MAX)
+        .map(FactId);
+    ids.find(|id| facts.get(*id).is_some_and(&predicate)).map(Target::Fact)
 }
 
-/// Entries that are news, the newest first: each with what it happened to, if that stands on the
-/// map. A lost request is no news of its own: somebody fell silent before.
-pub(super) fn news(scene: &Scene<'_>, cluster: &Cluster) -> Vec<(Option<Target>, Target)> {
-    let shown = cluster.targets();
+/// The entries to highlight, newest first, each with the affected target if it is on the map. Lost requests
+/// are skipped, because they result from an earlier failure.
+pub(super) fn highlights(
+    cx: &ViewContext<'_>,
+    cluster: &ClusterPicture,
+) -> Vec<(Option<Target>, Target)> {
+    let visible = cluster.targets();
     let facts = cluster.log.iter().rev().filter_map(|entry| {
         let Target::Fact(id) = entry.target else { return None };
-        Some((scene.seen.facts.get(id)?, entry))
+        Some((cx.seen.facts.get(id)?, entry))
     });
-    let news = facts.take_while(|(fact, _)| scene.run.now().since(fact.at) <= NEWS);
-    let news = news.filter(|(fact, _)| !matches!(fact.what, What::Noted(Note::Request(_))));
-    let told = news.map(|(fact, entry)| {
-        let mut struck = struck(scene, fact).into_iter();
-        (struck.find(|target| shown.contains(&target)), entry.target.clone())
+    let recent = facts.take_while(|(fact, _)| cx.run.now().since(fact.at) <= HIGHLIGHT_DURATION);
+    let recent = recent.filter(|(fact, _)| !matches!(fact.what, What::Noted(Note::Request(_))));
+    let highlights = recent.map(|(fact, entry)| {
+        let mut affected = affected_targets(cx, fact).into_iter();
+        (affected.find(|target| visible.contains(&target)), entry.target.clone())
     });
-    told.collect()
+    highlights.collect()
 }
 
-/// To whom a fact happened: objects and processes.
-fn struck(scene: &Scene<'_>, fact: &Fact) -> Vec<Target> {
+/// The objects and processes that a fact affects.
+fn affected_targets(cx: &ViewContext<'_>, fact: &Fact) -> Vec<Target> {
     match &fact.what {
         What::Noted(Note::Fault { machines, actors, pods, .. }) => {
             let node = |name: &Str| Target::Object(Kind::Node, ObjectKey::new("", name.clone()));
@@ -105,47 +118,54 @@ fn struck(scene: &Scene<'_>, fact: &Fact) -> Vec<Target> {
         }
         What::Noted(Note::Raft(_)) => vec![Target::Process(fact.actor)],
         What::Noted(_) | What::Changed(_) => {
-            let told = tell(fact, &scene.seen.directory).into_iter();
-            told.filter_map(|one| one.object).map(|(kind, key)| Target::Object(kind, key)).collect()
+            let described = tell(fact, &cx.seen.directory).into_iter();
+            described
+                .filter_map(|fields| fields.object)
+                .map(|(kind, key)| Target::Object(kind, key))
+                .collect()
         }
     }
 }
 
-/// What a fact says on the map, and whether it is a lost request; none where it changes no picture.
-fn line(
-    scene: &Scene<'_>,
+/// Returns whether a fact is a lost request, and its log line. Returns `None` if the fact does not change the
+/// map.
+fn format_event_line(
+    cx: &ViewContext<'_>,
     (id, fact): (FactId, &Fact),
-    told: &FactFields,
+    fields: &FactFields,
 ) -> Option<(bool, String)> {
-    let lang = scene.lang;
-    let field = |name: &str| told.field(name).unwrap_or_default();
-    let object = || told.object.as_ref();
+    let lang = cx.lang;
+    let field = |name: &str| fields.field(name).unwrap_or_default();
+    let object = || fields.object.as_ref();
     let name = || {
         let (kind, key) = object()?;
-        Some(workload_of(*kind, key, None, scene.seen))
+        Some(workload_of(*kind, key, None, cx.seen))
     };
     let fill = |key: W, args: &[(&str, String)]| Some((false, key.fill(lang, args)));
-    match told.what {
-        "fault" => Some((false, fault(scene, (id, fact), told))),
+    match fields.what {
+        "fault" => Some((false, describe_fault(cx, (id, fact), fields))),
         "request.lost" => {
             let key = field("pod").split_once('/');
-            let key = key.map(|(space, name)| ObjectKey::new(space, name));
-            let pod = key.and_then(|key| scene.seen.model.get(Kind::Pod, &key)).and_then(Pod::of);
+            let key = key.map(|(namespace, name)| ObjectKey::new(namespace, name));
+            let pod = key.and_then(|key| cx.seen.model.get(Kind::Pod, &key)).and_then(Pod::of);
             let node = pod.map(|pod| pod.spec.node_name.to_string()).unwrap_or_default();
             let node = if node.is_empty() { field("node").to_owned() } else { node };
             let key = if node.is_empty() { W::Lost } else { W::LostAt };
             Some((true, key.fill(lang, &[("name", name()?), ("node", node)])))
         }
         "hand.set-up" | "hand.first-table" => None,
-        hand if hand.starts_with("hand.") => Some((false, one_sentence(told, lang).1)),
-        "etcd.restored" => Some((false, one_sentence(told, lang).1)),
-        // The command stands on the line above, and the end of a refusal says why.
-        "kubectl" if told.field("error").is_some() => {
-            let why =
-                field("error").split_once(" is forbidden: ").map_or(field("error"), |own| own.1);
-            fill(W::Failed, &[("why", why.to_owned())])
+        manual if manual.starts_with("hand.") => Some((false, one_sentence(fields, lang).1)),
+        "etcd.restored" => Some((false, one_sentence(fields, lang).1)),
+        // The previous line shows the command, so keep only the reason at the end of the error.
+        "kubectl" if fields.field("error").is_some() => {
+            let reason = field("error")
+                .split_once(" is forbidden: ")
+                .map_or(field("error"), |parts| parts.1);
+            fill(W::Failed, &[("why", reason.to_owned())])
         }
-        "kubectl" if told.field("answer").is_none() => Some((false, one_sentence(told, lang).1)),
+        "kubectl" if fields.field("answer").is_none() => {
+            Some((false, one_sentence(fields, lang).1))
+        }
         "raft.role" if matches!(field("role"), "leader" | "candidate") => {
             let key = if field("role") == "leader" { W::Elected } else { W::Stands };
             fill(key, &[("name", field("member").to_owned()), ("term", field("term").to_owned())])
@@ -159,10 +179,10 @@ fn line(
             fill(key, &[("name", object()?.1.name.to_string())])
         }
         "deployment.progress" if !field("wanted").is_empty() => {
-            let whole =
+            let is_complete =
                 field("available") == field("wanted") && field("updated") == field("wanted");
             let args = [("name", name()?), ("count", field("wanted").to_owned())];
-            if whole { fill(W::AllReady, &args) } else { None }
+            if is_complete { fill(W::AllReady, &args) } else { None }
         }
         "pod.unschedulable" => fill(W::NoPlace, &[("name", name()?)]),
         "event" if field("reason") == "TaintManagerEviction" => {
@@ -172,29 +192,37 @@ fn line(
     }
 }
 
-/// A fault in a sentence. The two sides of a partition make a long one: there the words of its scenario stand,
-/// where those are the reader's language.
-pub(super) fn fault(scene: &Scene<'_>, (id, fact): (FactId, &Fact), told: &FactFields) -> String {
-    let is_long = told.field("name") == Some("partition") && scene.lang == Lang::Tr;
-    if let Some(note) = note(scene, (id, fact), told).filter(|_| is_long) {
+/// Describes a fault in one sentence. A partition's description is long, so the scenario's note replaces it
+/// if the note is in the user's language.
+pub(super) fn describe_fault(
+    cx: &ViewContext<'_>,
+    (id, fact): (FactId, &Fact),
+    fields: &FactFields,
+) -> String {
+    let is_long = fields.field("name") == Some("partition") && cx.lang == Lang::Tr;
+    if let Some(note) = step_note(cx, (id, fact), fields).filter(|_| is_long) {
         return note.to_owned();
     }
-    let text = one_sentence(told, scene.lang).1;
-    text.strip_prefix(&format!("{}: ", W::Fault.text(scene.lang))).unwrap_or(&text).to_owned()
+    let text = one_sentence(fields, cx.lang).1;
+    text.strip_prefix(&format!("{}: ", W::Fault.text(cx.lang))).unwrap_or(&text).to_owned()
 }
 
-/// The note of the step that a fault came of. Several steps may strike at one moment: a plan's steps
-/// come first then, in their order.
-fn note<'s>(scene: &Scene<'s>, (id, fact): (FactId, &Fact), told: &FactFields) -> Option<&'s str> {
-    let name = told.field("name")?;
-    let before = (0..id.0).rev().map_while(|id| scene.seen.facts.get(FactId(id)));
+/// The note of the plan step that caused a fault. Among simultaneous faults, those from plan steps come
+/// first, in plan order.
+fn step_note<'s>(
+    cx: &ViewContext<'s>,
+    (id, fact): (FactId, &Fact),
+    fields: &FactFields,
+) -> Option<&'s str> {
+    let name = fields.field("name")?;
+    let before = (0..id.0).rev().map_while(|id| cx.seen.facts.get(FactId(id)));
     let before = before.take_while(|before| before.at == fact.at);
-    let alike = |before: &&Fact| match &before.what {
+    let is_same_fault = |before: &&Fact| match &before.what {
         What::Noted(Note::Fault { name: other, .. }) => *other == name,
         What::Noted(_) | What::Changed(_) => false,
     };
-    let place = before.filter(alike).count();
-    let steps = scene.run.plan().steps.iter();
+    let index = before.filter(is_same_fault).count();
+    let steps = cx.run.plan().steps.iter();
     let mut steps = steps.filter(|step| step.at == fact.at && step.action.value.word() == name);
-    steps.nth(place).map(|step| step.note.as_str()).filter(|note| !note.is_empty())
+    steps.nth(index).map(|step| step.note.as_str()).filter(|note| !note.is_empty())
 }

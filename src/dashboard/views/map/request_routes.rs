@@ -1,98 +1,108 @@
 //! Collects the route of each client's requests, and the Service at which they fail.
 
 use crate::api::{ObjectKey, Str};
-use crate::dashboard::picture::{Cluster, Fault, Route, State};
-use crate::dashboard::view_context::Scene;
-use crate::dashboard::views::shared_helpers::shown;
+use crate::dashboard::picture::{ClientRoute, ClusterPicture, ElementState, MachineFault};
+use crate::dashboard::view_context::ViewContext;
+use crate::dashboard::views::shared_helpers::display_key;
 use crate::kernel::{OrderedSet, Span};
 use crate::narration::client_names::client_name;
 use crate::traffic::Traffic;
 
-/// A loss is current for this long.
-const RECENT: Span = Span::secs(3);
+const RECENT_LOSS_WINDOW: Span = Span::secs(3);
 
-/// The routes of all clients that have begun; none where one line says everything.
-pub(super) fn routes(scene: &Scene<'_>, cluster: &Cluster) -> Vec<Route> {
-    let clients = scene.run.sim().world().clients();
-    let is_simple = clients.len() < 2 && clients.iter().all(|own| own.client().through.is_empty());
+/// The routes of all started clients. Empty if the one-line summary is enough.
+pub(super) fn build_routes(cx: &ViewContext<'_>, cluster: &ClusterPicture) -> Vec<ClientRoute> {
+    let clients = cx.run.sim().world().clients();
+    let is_simple =
+        clients.len() < 2 && clients.iter().all(|traffic| traffic.client().through.is_empty());
     if is_simple || cluster.customers.is_none() {
         return Vec::new();
     }
-    let down =
-        cluster.nodes().filter(|node| matches!(node.fault, Some(Fault::Dead | Fault::Frozen)));
+    let down = cluster
+        .nodes()
+        .filter(|node| matches!(node.fault, Some(MachineFault::Dead | MachineFault::Frozen)));
     let down: OrderedSet<&Str> = down.map(|node| &node.name).collect();
-    let all: Vec<Route> = clients.iter().map(|own| route(scene, own, &down)).collect();
-    if all.len() > 2 && all.iter().any(|own| own.hops.len() > 1) { joined(all) } else { all }
+    let per_client: Vec<ClientRoute> =
+        clients.iter().map(|traffic| client_route(cx, traffic, &down)).collect();
+    if per_client.len() > 2 && per_client.iter().any(|route| route.hops.len() > 1) {
+        merge_routes(per_client)
+    } else {
+        per_client
+    }
 }
 
-/// One route for all clients that pass the same Services, under the name of the first.
-fn joined(all: Vec<Route>) -> Vec<Route> {
-    let mut routes: Vec<Route> = Vec::new();
-    for route in all {
-        let Some(known) = routes.iter_mut().find(|own| own.hops == route.hops) else {
+/// Merges the routes that pass through the same Services, keeping the first client's name.
+fn merge_routes(per_client: Vec<ClientRoute>) -> Vec<ClientRoute> {
+    let mut routes: Vec<ClientRoute> = Vec::new();
+    for route in per_client {
+        let Some(merged) = routes.iter_mut().find(|other| other.hops == route.hops) else {
             routes.push(route);
             continue;
         };
-        known.rate += route.rate;
-        known.lost += route.lost;
-        if known.state == State::Idle || route.state > known.state.max(State::Idle) {
-            (known.state, known.breaks_at) = (route.state, route.breaks_at);
+        merged.rate += route.rate;
+        merged.lost += route.lost;
+        if merged.state == ElementState::Idle || route.state > merged.state.max(ElementState::Idle)
+        {
+            (merged.state, merged.breaks_at) = (route.state, route.breaks_at);
         }
     }
     routes
 }
 
-fn route(scene: &Scene<'_>, traffic: &Traffic, down: &OrderedSet<&Str>) -> Route {
+fn client_route(cx: &ViewContext<'_>, traffic: &Traffic, down: &OrderedSet<&Str>) -> ClientRoute {
     let client = traffic.client();
     let services: Vec<&ObjectKey> =
         std::iter::once(&client.service).chain(client.through.iter()).collect();
-    let works = |key: &ObjectKey| {
-        let slices = scene.seen.model.slices_of(key);
-        let mut ends = slices.iter().flat_map(|slice| &slice.endpoints);
-        ends.any(|end| end.conditions.ready && !down.contains(&end.node_name))
+    let is_up = |key: &ObjectKey| {
+        let slices = cx.seen.model.slices_of(key);
+        let mut endpoints = slices.iter().flat_map(|slice| &slice.endpoints);
+        endpoints.any(|endpoint| endpoint.conditions.ready && !down.contains(&endpoint.node_name))
     };
-    let hops: Vec<(String, bool)> = services.iter().map(|key| (shown(key), works(key))).collect();
-    // Orders on their way to a dead Service are lost, though their client still waits.
-    let is_doomed = hops.len() > 1 && traffic.rate() > 0 && hops.iter().any(|(_, works)| !works);
-    let state = if is_doomed { State::Lost } else { state(scene, traffic) };
-    // A Service without a working pod stops every request; other losses come and go.
-    let last = scene.seen.ways.of(&client.name).and_then(|own| own.lost.as_ref());
-    let last = || services.iter().position(|key| last.is_some_and(|way| way.end.told_of() == *key));
-    let breaks_at = hops.iter().position(|(_, works)| !works).or_else(last).unwrap_or(0);
+    let hops: Vec<(String, bool)> =
+        services.iter().map(|key| (display_key(key), is_up(key))).collect();
+    // Orders in flight to a dead Service count as lost, although the client is still waiting.
+    let will_fail = hops.len() > 1 && traffic.rate() > 0 && hops.iter().any(|(_, is_up)| !is_up);
+    let state = if will_fail { ElementState::Lost } else { client_state(cx, traffic) };
+    // A Service with no healthy pod fails every request, while other losses are intermittent.
+    let last = cx.seen.ways.of(&client.name).and_then(|paths| paths.lost.as_ref());
+    let last =
+        || services.iter().position(|key| last.is_some_and(|path| path.end.told_of() == *key));
+    let breaks_at = hops.iter().position(|(_, is_up)| !is_up).or_else(last).unwrap_or(0);
     let orders_here = |other: &Traffic| {
         other.client().service == client.service && !other.client().through.is_empty()
     };
-    Route {
-        name: client_name(scene.lang, &client.name).into(),
+    ClientRoute {
+        name: client_name(cx.lang, &client.name).into(),
         rate: traffic.rate(),
         hops,
-        breaks_at: (state >= State::Degraded).then_some(breaks_at),
+        breaks_at: (state >= ElementState::Degraded).then_some(breaks_at),
         state,
-        lost: scene.seen.metrics.requests_of(Some(&client.name)).1,
+        lost: cx.seen.metrics.requests_of(Some(&client.name)).1,
         views_pages: client.through.is_empty()
-            && scene.run.sim().world().clients().iter().any(orders_here),
+            && cx.run.sim().world().clients().iter().any(orders_here),
     }
 }
 
-/// What becomes of a client's requests now.
-pub(super) fn state(scene: &Scene<'_>, traffic: &Traffic) -> State {
-    let (name, now) = (&traffic.client().name, scene.run.now());
-    let Some(counts) = scene.seen.metrics.clients.get(name) else { return State::Idle };
-    let (lost, all) = counts.lately();
-    let ways = scene.seen.ways.of(name);
-    let served = ways.and_then(|own| own.served.as_ref()).map(|way| way.at);
+/// The current health of a client's requests.
+pub(super) fn client_state(cx: &ViewContext<'_>, traffic: &Traffic) -> ElementState {
+    let (name, now) = (&traffic.client().name, cx.run.now());
+    let Some(counts) = cx.seen.metrics.clients.get(name) else { return ElementState::Idle };
+    let (lost, total) = counts.lately();
+    let paths = cx.seen.ways.of(name);
+    let served = paths.and_then(|paths| paths.served.as_ref()).map(|path| path.at);
     let lost_at = counts.lost_between.map(|(_, last)| last);
-    let is_recent = lost_at.is_some_and(|at| now.since(at) <= RECENT);
-    // A slow client fails until its next answer, however long that takes.
-    let is_silent =
-        ways.is_some() && lost_at > served && served.is_none_or(|at| now.since(at) > RECENT);
+    let is_recent = lost_at.is_some_and(|at| now.since(at) <= RECENT_LOSS_WINDOW);
+    // A low-rate client counts as failing until its next response, however long that takes.
+    let is_silent = paths.is_some()
+        && lost_at > served
+        && served.is_none_or(|at| now.since(at) > RECENT_LOSS_WINDOW);
     if traffic.rate() == 0 && !is_recent {
-        State::Idle
-    } else if lost == all || is_silent && lost > 1 {
-        State::Lost
+        ElementState::Idle
+    } else if lost == total || is_silent && lost > 1 {
+        ElementState::Lost
     } else if is_silent || is_recent && lost > 0 {
-        State::Degraded
+        ElementState::Degraded
     } else {
-        State::Well
+        ElementState::Well
     }
 }

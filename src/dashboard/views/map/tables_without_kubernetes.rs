@@ -1,10 +1,12 @@
 //! Tables of machines without Kubernetes: what runs on each, and the addresses that it knows.
 
 use crate::api::{Kind, ObjectKey};
-use crate::dashboard::flow_diagram_model::{Diagram, Passing, Station};
-use crate::dashboard::page_model::{Block, Link, Page, Role, Row, Table, Target, Text, Tier};
-use crate::dashboard::view_context::Scene;
-use crate::dashboard::views::shared_helpers::{column, first_said, headline};
+use crate::dashboard::flow_diagram_model::{Diagram, FlowStage, StageOutcome};
+use crate::dashboard::page_model::{
+    Block, ChainLink, Page, PageRow, Role, SizeTier, Table, Target, Text,
+};
+use crate::dashboard::view_context::ViewContext;
+use crate::dashboard::views::shared_helpers::{column, fact_summary, status_line};
 use crate::hosts::{ByHand, Line};
 use crate::lab::{HostContainers, aboard};
 use crate::narration::number_format;
@@ -16,19 +18,18 @@ use crate::texts::dashboard::views::flow_diagrams::Sheet as W;
 use crate::wire::Note;
 use crate::wire::manual_deployment_messages::Hand;
 
-/// So many containers that are down are named.
-const NAMED_MAX: usize = 4;
-/// So much of what happened to a machine is told.
-const HAPPENED_MAX: usize = 12;
+const DOWN_NAMES_MAX: usize = 4;
+/// The maximum number of events in a machine's history.
+const HISTORY_MAX: usize = 12;
 
-/// The table in place of the picture, or one machine with the addresses that it knows.
-pub(super) fn inside(scene: &Scene<'_>, plan: &ByHand, target: &Target) -> Option<Page> {
+/// Opens the table of all machines, or the page of one machine.
+pub(super) fn detail_page(cx: &ViewContext<'_>, plan: &ByHand, target: &Target) -> Option<Page> {
     match target {
-        Target::Named(name) => (name == "machines").then(|| page(scene)),
-        Target::Object(Kind::Node, key) => Some(one(scene, plan, &key.name)),
+        Target::Named(name) => (name == "machines").then(|| page(cx)),
+        Target::Object(Kind::Node, key) => Some(machine_page(cx, plan, &key.name)),
         Target::Object(_, key) => {
-            let own = plan.containers.iter().find(|own| own.name == key.name)?;
-            Some(one(scene, plan, &own.machine))
+            let container = plan.containers.iter().find(|container| container.name == key.name)?;
+            Some(machine_page(cx, plan, &container.machine))
         }
         Target::Fact(_)
         | Target::Process(_)
@@ -38,219 +39,236 @@ pub(super) fn inside(scene: &Scene<'_>, plan: &ByHand, target: &Target) -> Optio
     }
 }
 
-/// The machines, as somebody would see them who looked at all of them at once: nobody does.
-pub(super) fn page(scene: &Scene<'_>) -> Page {
-    let lang = scene.lang;
-    let word = |key: HandWords| key.text(lang);
-    let machines = scene.run.plan().cluster.nodes.iter();
+/// The actual state of all machines, an overview that the simulated administrator does not have.
+pub(super) fn page(cx: &ViewContext<'_>) -> Page {
+    let lang = cx.lang;
+    let text = |key: HandWords| key.text(lang);
+    let machines = cx.run.plan().cluster.nodes.iter();
     let table = Table {
         columns: vec![
-            column(word(HandWords::Machine), Tier::Small, 8, 0),
-            column(word(HandWords::Runs), Tier::Small, 10, 0),
-            column(word(HandWords::Down), Tier::Small, 20, 1),
+            column(text(HandWords::Machine), SizeTier::Small, 8, 0),
+            column(text(HandWords::Runs), SizeTier::Small, 10, 0),
+            column(text(HandWords::Down), SizeTier::Small, 20, 1),
         ],
-        rows: machines.map(|machine| row(scene, &machine.name)).collect(),
+        rows: machines.map(|machine| machine_row(cx, &machine.name)).collect(),
         empty: String::new(),
     };
-    let minutes = scene.seen.upkeep.downtime(scene.run.now()).as_secs() / 60;
+    let minutes = cx.seen.upkeep.downtime(cx.run.now()).as_secs() / 60;
     let args = [
-        ("actions", scene.seen.upkeep.actions.to_string()),
+        ("actions", cx.seen.upkeep.actions.to_string()),
         ("minutes", minutes.to_string()),
-        ("databases", scene.seen.disks.databases().len().to_string()),
+        ("databases", cx.seen.disks.databases().len().to_string()),
     ];
     let title = HandWords::Summary.fill(lang, &args);
     Page { title: Text::plain(title), blocks: vec![Block::Table(table)] }
 }
 
-fn row(scene: &Scene<'_>, machine: &str) -> Row {
-    let own = aboard(scene.run, machine);
-    let more = if own.down.len() > NAMED_MAX { ", …" } else { "" };
-    let named: Vec<&str> = own.down.iter().take(NAMED_MAX).map(|name| name.as_str()).collect();
-    let named = Text::plain(format!("{}{more}", named.join(", ")));
+fn machine_row(cx: &ViewContext<'_>, machine: &str) -> PageRow {
+    let host = aboard(cx.run, machine);
+    let ellipsis = if host.down.len() > DOWN_NAMES_MAX { ", …" } else { "" };
+    let names: Vec<&str> =
+        host.down.iter().take(DOWN_NAMES_MAX).map(|name| name.as_str()).collect();
+    let names = Text::plain(format!("{}{ellipsis}", names.join(", ")));
     let target = Target::Object(Kind::Node, ObjectKey::new("", machine));
-    Row {
+    PageRow {
         target: Some(target),
-        cells: vec![Text::plain(machine), state(scene, &own), named],
+        cells: vec![Text::plain(machine), status_text(cx, &host), names],
         now: false,
     }
 }
 
-fn state(scene: &Scene<'_>, own: &HostContainers) -> Text {
-    if own.is_off {
-        return Text::state(Role::Bad, HandWords::Off.text(scene.lang), scene.ascii);
+fn status_text(cx: &ViewContext<'_>, host: &HostContainers) -> Text {
+    if host.is_off {
+        return Text::state(Role::Bad, HandWords::Off.text(cx.lang), cx.ascii);
     }
-    let role = if own.down.is_empty() { Role::Good } else { Role::Bad };
-    let up = own.planned - own.down.len();
-    Text::state(role, format!("{up}/{}", own.planned), scene.ascii)
+    let role = if host.down.is_empty() { Role::Good } else { Role::Bad };
+    let up = host.planned - host.down.len();
+    Text::state(role, format!("{up}/{}", host.planned), cx.ascii)
 }
 
-/// The table of addresses on a machine.
-pub(super) fn table(scene: &Scene<'_>, machine: &str) -> Vec<Line> {
-    let place = scene.run.plan().cluster.nodes.iter().position(|own| own.name == machine);
-    let hosts = scene.run.sim().world().hosts();
-    hosts.zip(place).map(|(hosts, place)| hosts.table(place)).unwrap_or_default()
+pub(super) fn address_table(cx: &ViewContext<'_>, machine: &str) -> Vec<Line> {
+    let index = cx.run.plan().cluster.nodes.iter().position(|node| node.name == machine);
+    let hosts = cx.run.sim().world().hosts();
+    hosts.zip(index).map(|(hosts, index)| hosts.table(index)).unwrap_or_default()
 }
 
-/// One machine: its containers, and the table of addresses that somebody has written there.
-fn one(scene: &Scene<'_>, plan: &ByHand, machine: &str) -> Page {
-    let word = |key: HandWords| key.text(scene.lang);
-    let own = aboard(scene.run, machine);
-    let containers = plan.containers.iter().filter(|own| own.machine == machine);
+/// Shows a machine's containers and its manually maintained address table.
+fn machine_page(cx: &ViewContext<'_>, plan: &ByHand, machine: &str) -> Page {
+    let text = |key: HandWords| key.text(cx.lang);
+    let host = aboard(cx.run, machine);
+    let containers = plan.containers.iter().filter(|container| container.machine == machine);
     let rows = containers.map(|container| {
-        let (role, key) = match own.down.contains(&container.name) {
+        let (role, key) = match host.down.contains(&container.name) {
             true => (Role::Bad, HandWords::IsDown),
             false => (Role::Good, HandWords::IsUp),
         };
-        let state = Text::state(role, word(key), scene.ascii);
+        let state = Text::state(role, text(key), cx.ascii);
         let cells = vec![
             Text::plain(container.name.as_str()),
             state,
             Text::plain(container.image.as_str()),
         ];
-        Row { cells, ..Row::default() }
+        PageRow { cells, ..PageRow::default() }
     });
     let columns = vec![
-        column(word(HandWords::Container), Tier::Small, 16, 1),
-        column(word(HandWords::State), Tier::Small, 12, 0),
-        column(word(HandWords::Image), Tier::Small, 16, 1),
+        column(text(HandWords::Container), SizeTier::Small, 16, 1),
+        column(text(HandWords::State), SizeTier::Small, 12, 0),
+        column(text(HandWords::Image), SizeTier::Small, 16, 1),
     ];
     let containers = Table { columns, rows: rows.collect(), empty: String::new() };
-    let lines = table(scene, machine);
-    let way = diagram(scene, machine, &own, &lines);
-    let mut blocks = vec![Block::Diagram(way), Block::Table(containers)];
+    let lines = address_table(cx, machine);
+    let lookup = lookup_diagram(cx, machine, &host, &lines);
+    let mut blocks = vec![Block::Diagram(lookup), Block::Table(containers)];
     if !lines.is_empty() {
-        blocks.push(Block::Heading(Text::new(Role::Title, word(HandWords::Sheet))));
-        blocks.push(sheet(scene, &lines));
+        blocks.push(Block::Heading(Text::new(Role::Title, text(HandWords::Sheet))));
+        blocks.push(address_block(cx, &lines));
     }
     let title = Text::new(Role::Strong, machine).and(Role::Plain, "  ");
-    let title = Text(title.0.into_iter().chain(state(scene, &own).0).collect());
+    let title = Text(title.0.into_iter().chain(status_text(cx, &host).0).collect());
     Page { title, blocks }
 }
 
-fn sheet(scene: &Scene<'_>, lines: &[Line]) -> Block {
-    let word = |key: HandWords| key.text(scene.lang);
+fn address_block(cx: &ViewContext<'_>, lines: &[Line]) -> Block {
+    let text = |key: HandWords| key.text(cx.lang);
     let columns = vec![
-        column(word(HandWords::Service), Tier::Small, 12, 0),
-        column(word(HandWords::Address), Tier::Small, 14, 0),
-        column(word(HandWords::Leads), Tier::Small, 20, 1),
+        column(text(HandWords::Service), SizeTier::Small, 12, 0),
+        column(text(HandWords::Address), SizeTier::Small, 14, 0),
+        column(text(HandWords::Leads), SizeTier::Small, 20, 1),
     ];
     let rows = lines.iter().map(|line| {
-        let leads = match line.is_there {
-            true => Text::state(Role::Good, &line.said.container, scene.ascii),
-            false => Text::state(Role::Bad, word(HandWords::ToNobody), scene.ascii),
+        let destination = match line.is_there {
+            true => Text::state(Role::Good, &line.said.container, cx.ascii),
+            false => Text::state(Role::Bad, text(HandWords::ToNobody), cx.ascii),
         };
         let cells = vec![
             Text::plain(line.service.as_str()),
             Text::plain(line.said.address.as_str()),
-            leads,
+            destination,
         ];
-        Row { cells, ..Row::default() }
+        PageRow { cells, ..PageRow::default() }
     });
     Block::Table(Table { columns, rows: rows.collect(), empty: String::new() })
 }
 
-/// How a machine finds another: by the first address of its table that leads nowhere, else by the first.
-fn diagram(scene: &Scene<'_>, machine: &str, own: &HostContainers, lines: &[Line]) -> Diagram {
-    let lang = scene.lang;
+/// Illustrates an address lookup, using the first stale table entry or else the first entry.
+fn lookup_diagram(
+    cx: &ViewContext<'_>,
+    machine: &str,
+    host: &HostContainers,
+    lines: &[Line],
+) -> Diagram {
+    let lang = cx.lang;
     let target = Some(Target::Object(Kind::Node, ObjectKey::new("", machine)));
     let line = lines.iter().find(|line| !line.is_there).or(lines.first());
-    let Some(line) = line.filter(|_| !own.is_off) else {
-        return Diagram { target, says: stands(scene, (machine, None), own), stations: Vec::new() };
+    let Some(line) = line.filter(|_| !host.is_off) else {
+        return Diagram {
+            target,
+            says: status_headline(cx, (machine, None), host),
+            stations: Vec::new(),
+        };
     };
     let service = [("service", line.service.as_str())];
-    let there = W::There.text(lang);
-    let (there, role, says) = match line.is_there {
-        true => {
-            (Station::new(there, Passing::Passes, &line.said.container), Role::Good, W::SaysFresh)
-        }
-        false => {
-            (Station::new(there, Passing::Stops, W::Nobody.text(lang)), Role::Bad, W::SaysStale)
-        }
+    let destination = W::There.text(lang);
+    let (destination, role, summary) = match line.is_there {
+        true => (
+            FlowStage::new(destination, StageOutcome::Passes, &line.said.container),
+            Role::Good,
+            W::SaysFresh,
+        ),
+        false => (
+            FlowStage::new(destination, StageOutcome::Stops, W::Nobody.text(lang)),
+            Role::Bad,
+            W::SaysStale,
+        ),
     };
     let stations = vec![
-        Station::new(W::Machine.text(lang), Passing::Plain, machine)
+        FlowStage::new(W::Machine.text(lang), StageOutcome::Plain, machine)
             .and(&W::Seeks.fill(lang, &service)),
-        Station::new(W::Table.text(lang), Passing::Plain, &line.said.address)
+        FlowStage::new(W::Table.text(lang), StageOutcome::Plain, &line.said.address)
             .and(W::Typed.text(lang)),
-        there.and(&line.said.machine),
+        destination.and(&line.said.machine),
     ];
-    // What is down on the machine matters more than a table that is right.
-    let says = match line.is_there && !own.down.is_empty() {
-        true => stands(scene, (machine, None), own),
-        false => headline(scene, role, &says.fill(lang, &service)),
+    // If the table is correct, report stopped containers instead.
+    let summary = match line.is_there && !host.down.is_empty() {
+        true => status_headline(cx, (machine, None), host),
+        false => status_line(cx, role, &summary.fill(lang, &service)),
     };
-    Diagram { target, says, stations }
+    Diagram { target, says: summary, stations }
 }
 
-/// How a machine, or one container of it, stands, and who could change that.
-fn stands(
-    scene: &Scene<'_>,
+/// Describes the state of a machine or one of its containers, and who can fix it.
+fn status_headline(
+    cx: &ViewContext<'_>,
     (machine, container): (&str, Option<&str>),
-    own: &HostContainers,
+    host: &HostContainers,
 ) -> Text {
-    let down = own.down.iter().map(|name| name.as_str());
-    let down: Vec<&str> = down.filter(|name| container.is_none_or(|it| it == *name)).collect();
+    let down = host.down.iter().map(|name| name.as_str());
+    let down: Vec<&str> =
+        down.filter(|name| container.is_none_or(|selected| selected == *name)).collect();
     let (role, key) = match down.as_slice() {
-        _ if own.is_off => (Role::Bad, W::WhyOff),
+        _ if host.is_off => (Role::Bad, W::WhyOff),
         [] => (Role::Good, W::WhyRuns),
         _ => (Role::Bad, W::WhyDown),
     };
     let names = down.join(", ");
     let args = [("machine", machine), ("names", &names), ("name", container.unwrap_or(machine))];
-    headline(scene, role, &key.fill(scene.lang, &args))
+    status_line(cx, role, &key.fill(cx.lang, &args))
 }
 
-/// Why a machine or a container stands as it does; none where there is Kubernetes. No controller ties
-/// one thing to the next here, so what happened is told in the order of time.
-pub(in crate::dashboard::views) fn why(
-    scene: &Scene<'_>,
+/// Explains the state of a machine or container. Returns `None` if the scenario uses Kubernetes. Without
+/// controllers there is no causal chain, so events are listed by time.
+pub(in crate::dashboard::views) fn explanation_page(
+    cx: &ViewContext<'_>,
     kind: Kind,
     key: &ObjectKey,
 ) -> Option<Page> {
-    let (plan, lang) = (scene.run.plan().by_hand.as_ref()?, scene.lang);
+    let (plan, lang) = (cx.run.plan().by_hand.as_ref()?, cx.lang);
     let (machine, container) = match kind == Kind::Node {
         true => (&key.name, None),
         false => (
-            &plan.containers.iter().find(|own| own.name == key.name)?.machine,
+            &plan.containers.iter().find(|container| container.name == key.name)?.machine,
             Some(key.name.as_str()),
         ),
     };
-    let own = aboard(scene.run, machine);
-    let mut said = vec![stands(scene, (machine, container), &own)];
-    let now = scene.run.now();
-    let asleep = scene.run.sim().world().hosts().and_then(|hosts| hosts.watch(now).asleep_until);
-    if let Some(until) = asleep.filter(|_| own.is_off || !own.down.is_empty()) {
+    let host = aboard(cx.run, machine);
+    let mut prose = vec![status_headline(cx, (machine, container), &host)];
+    let now = cx.run.now();
+    let asleep = cx.run.sim().world().hosts().and_then(|hosts| hosts.watch(now).asleep_until);
+    if let Some(until) = asleep.filter(|_| host.is_off || !host.down.is_empty()) {
         let span = number_format::rough(lang, until.since(now));
-        said.push(Text::state(
+        prose.push(Text::state(
             Role::Warning,
             Person::NobodyLooks.fill(lang, &[("span", span)]),
-            scene.ascii,
+            cx.ascii,
         ));
     }
-    let is_there = |name: &str| match container {
+    let is_selected = |name: &str| match container {
         Some(container) => container == name,
-        None => plan.containers.iter().any(|own| own.name == name && own.machine == *machine),
+        None => plan
+            .containers
+            .iter()
+            .any(|container| container.name == name && container.machine == *machine),
     };
-    let concerns = |(_, fact): &(FactId, &Fact)| match &fact.what {
-        What::Noted(Note::Hand(it)) => {
-            let is_all = it.container.is_empty() || it.count > 1;
-            matches!(it.what, Hand::Slept | Hand::Woke)
-                || it.machine == *machine && (is_all || is_there(&it.container))
+    let is_relevant = |(_, fact): &(FactId, &Fact)| match &fact.what {
+        What::Noted(Note::Hand(action)) => {
+            let is_all = action.container.is_empty() || action.count > 1;
+            matches!(action.what, Hand::Slept | Hand::Woke)
+                || action.machine == *machine && (is_all || is_selected(&action.container))
         }
         What::Noted(Note::Fault { machines, pods, .. }) if pods.is_empty() => {
             machines.contains(machine)
         }
-        What::Noted(Note::Fault { pods, .. }) => pods.iter().any(|pod| is_there(&pod.name)),
+        What::Noted(Note::Fault { pods, .. }) => pods.iter().any(|pod| is_selected(&pod.name)),
         What::Noted(_) | What::Changed(_) => false,
     };
-    let happened: Vec<(FactId, &Fact)> = scene.seen.facts.iter().filter(concerns).collect();
-    let links = happened.into_iter().rev().take(HAPPENED_MAX).map(|(id, fact)| Link {
+    let history: Vec<(FactId, &Fact)> = cx.seen.facts.iter().filter(is_relevant).collect();
+    let links = history.into_iter().rev().take(HISTORY_MAX).map(|(id, fact)| ChainLink {
         target: Some(Target::Fact(id)),
         depth: 0,
         at: number_format::moment(lang, fact.at),
-        text: first_said(fact, scene),
+        text: fact_summary(fact, cx),
     });
     let heading = Block::Heading(Text::new(Role::Title, W::Happened.text(lang)));
-    let blocks = vec![Block::Prose(said), heading, Block::Chain(links.collect())];
+    let blocks = vec![Block::Prose(prose), heading, Block::Chain(links.collect())];
     Some(Page { title: Text::new(Role::Strong, key.name.as_str()), blocks })
 }

@@ -3,10 +3,11 @@
 use crate::api::{Kind, ObjectKey, Str};
 use crate::dashboard::page_model::Target;
 use crate::dashboard::picture::{
-    Belief, Cluster, Fault, Headline, Knows, Node, Person, Pod, PodLook, Zone,
+    AdministratorView, ClusterPicture, Headline, MachineFault, MachineKnowledge, NodeView,
+    PodDisplayState, PodView, ReportedStatus, ZoneView,
 };
-use crate::dashboard::view_context::Scene;
-use crate::dashboard::views::shared_helpers::in_order;
+use crate::dashboard::view_context::ViewContext;
+use crate::dashboard::views::shared_helpers::natural_sort_key;
 use crate::hosts::{ByHand, Container, Doing, Watch};
 use crate::kernel::{ActorState, OrderedMap, SimTime, Span};
 use crate::lab::aboard;
@@ -17,158 +18,189 @@ use crate::texts::Key as _;
 use crate::texts::dashboard::views::cluster_picture::{ByHand as W, Headline as Say};
 use crate::texts::dashboard::views::objects::ObjectWords;
 
-use super::{customers, last_step_sentence, node_states, recent_events, tables_without_kubernetes};
+use super::{
+    client_totals, last_step_sentence, node_states, recent_events, tables_without_kubernetes,
+};
 
-/// A container that lets requests wait longer than this works as fast as it may.
-const FULL: Span = Span::millis(250);
+/// A container whose requests wait longer than this is shown as overloaded.
+const OVERLOAD_LATENCY: Span = Span::millis(250);
 
-/// Everything that the picture shows.
-pub(super) fn shop(scene: &Scene<'_>, plan: &ByHand) -> Cluster {
-    let mut answers = scene.seen.flow.of_late(scene.run.now());
-    node_states::waited_for(scene, &mut answers);
-    let zones = zones(scene, plan, &answers);
-    let watch = scene.run.sim().world().hosts().map(|hosts| hosts.watch(scene.run.now()));
+pub(super) fn build_picture(cx: &ViewContext<'_>, plan: &ByHand) -> ClusterPicture {
+    let mut answers = cx.seen.flow.of_late(cx.run.now());
+    node_states::count_pending_as_lost(cx, &mut answers);
+    let zones = build_zones(cx, plan, &answers);
+    let watch = cx.run.sim().world().hosts().map(|hosts| hosts.watch(cx.run.now()));
     let watch = watch.unwrap_or_default();
-    let mut cluster = Cluster {
+    let mut cluster = ClusterPicture {
         zones,
-        customers: customers(scene),
-        seconds: scene.seen.flow.seconds().collect(),
-        log: recent_events::entries(scene),
-        ..Cluster::default()
+        customers: client_totals(cx),
+        seconds: cx.seen.flow.seconds().collect(),
+        log: recent_events::entries(cx),
+        ..ClusterPicture::default()
     };
-    let stale: Vec<usize> = cluster.nodes().map(|node| stale(scene, &node.name)).collect();
-    let knows = cluster.nodes().zip(&stale).map(|(node, stale)| knows(scene, node, &watch, *stale));
-    let person = Person {
+    let stale: Vec<usize> =
+        cluster.nodes().map(|node| count_stale_addresses(cx, &node.name)).collect();
+    let knowledge =
+        cluster.nodes().zip(&stale).map(|(node, stale)| admin_knowledge(cx, node, &watch, *stale));
+    let person = AdministratorView {
         sleeps: watch.asleep_until.is_some(),
-        does: does(scene, plan, &watch),
-        sum: sum(scene, &cluster),
-        knows: knows.collect(),
+        does: describe_admin_activity(cx, plan, &watch),
+        sum: format_container_totals(cx, &cluster),
+        knows: knowledge.collect(),
     };
-    let mut head = headline(scene, (&cluster, &watch), stale.iter().sum());
-    head.step = last_step_sentence::sentence(scene);
+    let mut head = headline(cx, (&cluster, &watch), stale.iter().sum());
+    head.step = last_step_sentence::describe_last_step(cx);
     (cluster.person, cluster.head) = (Some(person), head);
-    cluster.news = recent_events::news(scene, &cluster);
+    cluster.news = recent_events::highlights(cx, &cluster);
     cluster
 }
 
-/// The machines in their zones.
-fn zones(scene: &Scene<'_>, plan: &ByHand, answers: &OrderedMap<Str, Answers>) -> Vec<Zone> {
+fn build_zones(
+    cx: &ViewContext<'_>,
+    plan: &ByHand,
+    answers: &OrderedMap<Str, Answers>,
+) -> Vec<ZoneView> {
     let mut zones: OrderedMap<&str, Vec<&str>> = OrderedMap::new();
-    for machine in &scene.run.plan().cluster.nodes {
+    for machine in &cx.run.plan().cluster.nodes {
         let zone = machine.zone.as_deref().unwrap_or_default();
         zones.entry(zone).or_default().push(&machine.name);
     }
     let zone = |(name, mut machines): (&str, Vec<&str>)| {
-        machines.sort_by_cached_key(|name| in_order(name));
-        let room = machines.len();
-        let all = machines.into_iter().enumerate();
-        let nodes = all.map(|(place, name)| machine(scene, plan, (place, name), answers));
-        Zone { target: None, name: name.into(), nodes: nodes.collect(), room }
+        machines.sort_by_cached_key(|name| natural_sort_key(name));
+        let capacity = machines.len();
+        let indexed = machines.into_iter().enumerate();
+        let nodes = indexed.map(|(index, name)| build_machine(cx, plan, (index, name), answers));
+        ZoneView { target: None, name: name.into(), nodes: nodes.collect(), room: capacity }
     };
     zones.into_iter().map(zone).collect()
 }
 
-fn machine(
-    scene: &Scene<'_>,
+fn build_machine(
+    cx: &ViewContext<'_>,
     plan: &ByHand,
-    (place, name): (usize, &str),
+    (index, name): (usize, &str),
     answers: &OrderedMap<Str, Answers>,
-) -> Node {
-    let sim = scene.run.sim();
+) -> NodeView {
+    let sim = cx.run.sim();
     let state = sim.world().runtime_of(name).map(|slot| sim.state(slot));
     let fault = match state {
-        Some(ActorState::Crashed) => Some(Fault::Dead),
-        Some(ActorState::Paused) => Some(Fault::Frozen),
+        Some(ActorState::Crashed) => Some(MachineFault::Dead),
+        Some(ActorState::Paused) => Some(MachineFault::Frozen),
         Some(ActorState::Running) | None => None,
     };
-    let there = sim.world().aboard(name, scene.run.now());
-    let lives: OrderedMap<&Str, Life> =
-        there.iter().map(|(pod, life)| (&pod.metadata.name, *life)).collect();
-    let since = scene.run.now().since(SimTime::ZERO);
-    let own = plan.containers.iter().filter(|own| own.machine == name);
-    let own = own.filter(|own| own.at.is_none_or(|at| at <= since));
-    Node {
+    let running = sim.world().aboard(name, cx.run.now());
+    let activities: OrderedMap<&Str, Life> =
+        running.iter().map(|(pod, activity)| (&pod.metadata.name, *activity)).collect();
+    let since = cx.run.now().since(SimTime::ZERO);
+    let specs = plan.containers.iter().filter(|spec| spec.machine == name);
+    let specs = specs.filter(|spec| spec.at.is_none_or(|at| at <= since));
+    NodeView {
         target: Target::Object(Kind::Node, ObjectKey::new("", name)),
         name: name.into(),
-        place,
-        belief: Belief::Ready,
+        place: index,
+        belief: ReportedStatus::Ready,
         beat: None,
         grace: Span::ZERO,
         fault,
         was_shut_down: false,
         cordoned: false,
         pressure: None,
-        pods: own.map(|own| container(scene, own, fault, lives.get(&own.name))).collect(),
+        pods: specs
+            .map(|spec| build_container(cx, spec, fault, activities.get(&spec.name)))
+            .collect(),
         cpu: 0,
         taken: 0,
         answers: answers.get(name).copied().unwrap_or_default(),
     }
 }
 
-fn container(scene: &Scene<'_>, own: &Container, fault: Option<Fault>, life: Option<&Life>) -> Pod {
-    let look = match life {
-        _ if fault.is_some() => PodLook::Gone,
-        None | Some(Life::Rests) => PodLook::Broken,
-        Some(Life::Fetches(part)) => PodLook::Starts(part / 2),
-        Some(Life::Starts(part)) => PodLook::Starts(500 + part / 2),
-        Some(Life::Works(wait)) if *wait > FULL => PodLook::Full,
-        Some(Life::Works(_)) => PodLook::Works,
-        Some(Life::Lags) => PodLook::Full,
-        Some(Life::Hangs) => PodLook::Broken,
-        Some(Life::Ends) => PodLook::Ends,
+fn build_container(
+    cx: &ViewContext<'_>,
+    spec: &Container,
+    fault: Option<MachineFault>,
+    activity: Option<&Life>,
+) -> PodView {
+    let display = match activity {
+        _ if fault.is_some() => PodDisplayState::Gone,
+        None | Some(Life::Rests) => PodDisplayState::Broken,
+        Some(Life::Fetches(progress)) => PodDisplayState::Starts(progress / 2),
+        Some(Life::Starts(progress)) => PodDisplayState::Starts(500 + progress / 2),
+        Some(Life::Works(wait)) if *wait > OVERLOAD_LATENCY => PodDisplayState::Full,
+        Some(Life::Works(_)) => PodDisplayState::Works,
+        Some(Life::Lags) => PodDisplayState::Full,
+        Some(Life::Hangs) => PodDisplayState::Broken,
+        Some(Life::Ends) => PodDisplayState::Ends,
     };
-    let orders = scene.seen.disks.orders_by_hand(&own.name);
-    Pod {
-        target: Target::Object(Kind::Pod, ObjectKey::new("default", own.name.clone())),
-        name: own.service.to_string(),
-        // Two databases that should be one differ in this number.
-        version: orders.map(|orders| number_format::count(scene.lang, orders)),
+    let orders = cx.seen.disks.orders_by_hand(&spec.name);
+    PodView {
+        target: Target::Object(Kind::Pod, ObjectKey::new("default", spec.name.clone())),
+        name: spec.service.to_string(),
+        // The order count reveals databases that have diverged.
+        version: orders.map(|orders| number_format::count(cx.lang, orders)),
         new: false,
-        look,
-        word: W::Down.text(scene.lang).to_owned(),
+        look: display,
+        word: W::Down.text(cx.lang).to_owned(),
         cpu: 0,
-        lags: life == Some(&Life::Lags),
+        lags: activity == Some(&Life::Lags),
         replaced: false,
     }
 }
 
-/// Lines of the table of addresses on a machine that lead to nobody any more.
-fn stale(scene: &Scene<'_>, machine: &str) -> usize {
-    tables_without_kubernetes::table(scene, machine).iter().filter(|line| !line.is_there).count()
+fn count_stale_addresses(cx: &ViewContext<'_>, machine: &str) -> usize {
+    tables_without_kubernetes::address_table(cx, machine)
+        .iter()
+        .filter(|line| !line.is_there)
+        .count()
 }
 
-/// What the person saw when last looking, held against the truth.
-fn knows(scene: &Scene<'_>, node: &Node, watch: &Watch, stale: usize) -> Knows {
-    let lang = scene.lang;
-    let known = watch.machines.iter().find(|known| known.machine == node.name);
+/// Compares the administrator's last observation of a machine with its actual state.
+fn admin_knowledge(
+    cx: &ViewContext<'_>,
+    node: &NodeView,
+    watch: &Watch,
+    stale: usize,
+) -> MachineKnowledge {
+    let lang = cx.lang;
+    let record = watch.machines.iter().find(|record| record.machine == node.name);
     let text = W::Stale.fill(lang, &[("count", stale.to_string())]);
     let stale = if stale > 0 && node.fault.is_none() { text } else { String::new() };
-    let Some((known, at)) = known.and_then(|known| Some((known, known.looked?))) else {
+    let Some((record, at)) = record.and_then(|record| Some((record, record.looked?))) else {
         let brief = ["?".to_owned(), String::new()];
-        return Knows { saw: W::Never.text(lang).to_owned(), brief, stale, ..Knows::default() };
+        return MachineKnowledge {
+            saw: W::Never.text(lang).to_owned(),
+            brief,
+            stale,
+            ..MachineKnowledge::default()
+        };
     };
-    let truth = aboard(scene.run, &node.name);
-    let counts = [("up", known.up.to_string()), ("all", known.of.to_string())];
-    let saw = match known.silent {
+    let actual = aboard(cx.run, &node.name);
+    let counts = [("up", record.up.to_string()), ("all", record.of.to_string())];
+    let observed = match record.silent {
         true => W::SawNone.text(lang).to_owned(),
         false => W::Saw.fill(lang, &counts),
     };
-    let is_wrong = known.silent != truth.is_off
-        || !known.silent && known.up != truth.planned - truth.down.len();
-    let span = number_format::rough(lang, scene.run.now().since(at));
-    let seen = if known.silent { "✖".to_owned() } else { format!("{}/{}", known.up, known.of) };
-    let brief = [seen, ObjectWords::Ago.fill(lang, &[("age", span.as_str())])];
-    Knows { saw, is_wrong, ago: W::Ago.fill(lang, &[("span", span)]), brief, stale }
+    let is_wrong = record.silent != actual.is_off
+        || !record.silent && record.up != actual.planned - actual.down.len();
+    let span = number_format::rough(lang, cx.run.now().since(at));
+    let status =
+        if record.silent { "✖".to_owned() } else { format!("{}/{}", record.up, record.of) };
+    let brief = [status, ObjectWords::Ago.fill(lang, &[("age", span.as_str())])];
+    MachineKnowledge {
+        saw: observed,
+        is_wrong,
+        ago: W::Ago.fill(lang, &[("span", span)]),
+        brief,
+        stale,
+    }
 }
 
-/// What the person does now.
-fn does(scene: &Scene<'_>, plan: &ByHand, watch: &Watch) -> String {
-    let lang = scene.lang;
+fn describe_admin_activity(cx: &ViewContext<'_>, plan: &ByHand, watch: &Watch) -> String {
+    let lang = cx.lang;
     let rough = |span: Span| [("span", number_format::rough(lang, span))];
     if let Some(until) = watch.asleep_until {
-        return W::Sleeps.fill(lang, &rough(until.since(scene.run.now())));
+        return W::Sleeps.fill(lang, &rough(until.since(cx.run.now())));
     }
-    if watch.machines.iter().all(|known| known.looked.is_none()) {
+    if watch.machines.iter().all(|record| record.looked.is_none()) {
         return W::SetsUp.text(lang).to_owned();
     }
     let text = match &watch.doing {
@@ -180,80 +212,98 @@ fn does(scene: &Scene<'_>, plan: &ByHand, watch: &Watch) -> String {
     if watch.waiting == 0 { text } else { format!("{text}; {queue}") }
 }
 
-fn down(node: &Node) -> usize {
-    node.pods.iter().filter(|pod| matches!(pod.look, PodLook::Broken | PodLook::Gone)).count()
+fn count_down_containers(node: &NodeView) -> usize {
+    node.pods
+        .iter()
+        .filter(|pod| matches!(pod.look, PodDisplayState::Broken | PodDisplayState::Gone))
+        .count()
 }
 
-fn sum(scene: &Scene<'_>, cluster: &Cluster) -> String {
-    let all: usize = cluster.nodes().map(|node| node.pods.len()).sum();
-    let up = all - cluster.nodes().map(down).sum::<usize>();
-    W::Sum.fill(scene.lang, &[("all", all.to_string()), ("up", up.to_string())])
+fn format_container_totals(cx: &ViewContext<'_>, cluster: &ClusterPicture) -> String {
+    let total: usize = cluster.nodes().map(|node| node.pods.len()).sum();
+    let up = total - cluster.nodes().map(count_down_containers).sum::<usize>();
+    W::Sum.fill(cx.lang, &[("all", total.to_string()), ("up", up.to_string())])
 }
 
-/// The one thing to know, and what follows from it.
-fn headline(scene: &Scene<'_>, (cluster, watch): (&Cluster, &Watch), stale: usize) -> Headline {
-    let lang = scene.lang;
-    let said = |says: String, more: String| Headline { says, more, step: String::new() };
-    if watch.machines.iter().all(|known| known.looked.is_none()) {
-        return said(W::Building.text(lang).to_owned(), W::BuildingMore.text(lang).to_owned());
+/// Describes the most important condition and its consequence.
+fn headline(
+    cx: &ViewContext<'_>,
+    (cluster, watch): (&ClusterPicture, &Watch),
+    stale: usize,
+) -> Headline {
+    let lang = cx.lang;
+    let to_headline = |summary: String, detail: String| Headline {
+        says: summary,
+        more: detail,
+        step: String::new(),
+    };
+    if watch.machines.iter().all(|record| record.looked.is_none()) {
+        return to_headline(
+            W::Building.text(lang).to_owned(),
+            W::BuildingMore.text(lang).to_owned(),
+        );
     }
-    let off: Vec<&Node> = cluster.nodes().filter(|node| node.fault.is_some()).collect();
-    let lame: Vec<&Node> =
-        cluster.nodes().filter(|node| node.fault.is_none() && down(node) > 0).collect();
-    let count: usize = lame.iter().map(|node| down(node)).sum();
+    let off: Vec<&NodeView> = cluster.nodes().filter(|node| node.fault.is_some()).collect();
+    let degraded: Vec<&NodeView> = cluster
+        .nodes()
+        .filter(|node| node.fault.is_none() && count_down_containers(node) > 0)
+        .collect();
+    let count: usize = degraded.iter().map(|node| count_down_containers(node)).sum();
     let count = ("count", count.to_string());
-    let nobody = watch.asleep_until.map(|until| {
-        let span = number_format::rough(lang, until.since(scene.run.now()));
+    let asleep_note = watch.asleep_until.map(|until| {
+        let span = number_format::rough(lang, until.since(cx.run.now()));
         W::NobodyLooks.fill(lang, &[("span", span)])
     });
-    let seen = |node: &&Node| {
-        let known = watch.machines.iter().find(|known| known.machine == node.name);
-        known.is_some_and(|known| known.silent || known.up < known.of)
+    let is_noticed = |node: &&NodeView| {
+        let record = watch.machines.iter().find(|record| record.machine == node.name);
+        record.is_some_and(|record| record.silent || record.up < record.of)
     };
-    let more = |nodes: &[&Node]| match &nobody {
+    let detail = |nodes: &[&NodeView]| match &asleep_note {
         Some(text) => text.clone(),
-        None if !nodes.iter().any(seen) => W::NotSeen.text(lang).to_owned(),
+        None if !nodes.iter().any(is_noticed) => W::NotSeen.text(lang).to_owned(),
         None => W::OneByOne.text(lang).to_owned(),
     };
-    match (off.as_slice(), lame.as_slice()) {
-        ([node], _) => said(W::MachineOff.fill(lang, &[("node", node.name.as_str())]), more(&off)),
+    match (off.as_slice(), degraded.as_slice()) {
+        ([node], _) => {
+            to_headline(W::MachineOff.fill(lang, &[("node", node.name.as_str())]), detail(&off))
+        }
         ([_, ..], _) => {
             let names: Vec<&str> = off.iter().take(4).map(|node| node.name.as_str()).collect();
             let args = [("count", off.len().to_string()), ("names", names.join(", "))];
-            said(W::MachinesOff.fill(lang, &args), more(&off))
+            to_headline(W::MachinesOff.fill(lang, &args), detail(&off))
         }
         ([], [node]) => {
             let args = [("node", node.name.to_string()), count];
-            said(W::ContainersDown.fill(lang, &args), more(&lame))
+            to_headline(W::ContainersDown.fill(lang, &args), detail(&degraded))
         }
-        ([], [_, ..]) => said(W::ManyDown.fill(lang, &[count]), more(&lame)),
-        ([], []) => well(scene, cluster, stale),
+        ([], [_, ..]) => to_headline(W::ManyDown.fill(lang, &[count]), detail(&degraded)),
+        ([], []) => all_running_headline(cx, cluster, stale),
     }
 }
 
-/// Everything runs; that need not mean that everything is well.
-fn well(scene: &Scene<'_>, cluster: &Cluster, stale: usize) -> Headline {
-    let lang = scene.lang;
-    let late = cluster.customers.map(|customers| customers.late).unwrap_or_default();
-    let mut databases: Vec<u64> = scene.seen.disks.databases();
-    databases.sort_unstable_by(|one, two| two.cmp(one));
+/// The headline when all containers are running. Requests may still be failing.
+fn all_running_headline(cx: &ViewContext<'_>, cluster: &ClusterPicture, stale: usize) -> Headline {
+    let lang = cx.lang;
+    let recent = cluster.customers.map(|customers| customers.late).unwrap_or_default();
+    let mut databases: Vec<u64> = cx.seen.disks.databases();
+    databases.sort_unstable_by(|left, right| right.cmp(left));
     let orders: Vec<String> =
-        databases.iter().map(|own| number_format::count(lang, *own)).collect();
-    let drifts = W::Drifts
+        databases.iter().map(|count| number_format::count(lang, *count)).collect();
+    let diverged = W::Drifts
         .fill(lang, &[("count", databases.len().to_string()), ("orders", orders.join(", "))]);
-    let served = late.served.to_string();
-    let (says, more) = if late.lost > 0 {
-        let says = Say::Losing.fill(lang, &[("lost", late.lost.to_string())]);
-        let more = match stale {
+    let served = recent.served.to_string();
+    let (summary, detail) = if recent.lost > 0 {
+        let summary = Say::Losing.fill(lang, &[("lost", recent.lost.to_string())]);
+        let detail = match stale {
             0 => Say::LosingMore.fill(lang, &[("served", served)]),
             _ => W::StaleMore.fill(lang, &[("count", stale.to_string())]),
         };
-        (says, more)
+        (summary, detail)
     } else {
         let rate =
             number_format::rate(lang, cluster.customers.map_or(0, |customers| customers.rate));
-        let calm = Say::CalmServed.fill(lang, &[("rate", rate)]);
-        (Say::Calm.text(lang).to_owned(), if databases.len() > 1 { drifts } else { calm })
+        let healthy = Say::CalmServed.fill(lang, &[("rate", rate)]);
+        (Say::Calm.text(lang).to_owned(), if databases.len() > 1 { diverged } else { healthy })
     };
-    Headline { says, more, step: String::new() }
+    Headline { says: summary, more: detail, step: String::new() }
 }

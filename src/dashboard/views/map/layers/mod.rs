@@ -19,127 +19,135 @@ mod written_data;
 use crate::api::{Kind, Object, Pod};
 use crate::dashboard::page_model::Target;
 use crate::dashboard::picture::{
-    Chain, Chains, Cluster, Lack, Layer, Link, PodLook, State, Tile, Topic,
+    Chain, Chains, ClusterPicture, ElementState, Layer, LayerKind, PendingReason, PodDisplayState,
+    Tile, WireState,
 };
-use crate::dashboard::view_context::Scene;
-use crate::dashboard::views::shared_helpers::shown;
+use crate::dashboard::view_context::ViewContext;
+use crate::dashboard::views::shared_helpers::display_key;
 use crate::kernel::SimTime;
 use crate::observe::{Change, FactId, Health, PodState, What, is_of_system};
 
-/// A sentence and what follows from it.
-pub(super) type Said = (String, String);
+/// A summary sentence and its consequence.
+pub(super) type HeadlineText = (String, String);
 
-/// What is wrong although every machine and pod may work. No layer has to be shown for it.
+/// Problems that can exist while all nodes and pods are healthy. They are reported even if their layer is
+/// hidden.
 #[derive(Debug, Default)]
 pub(super) struct Concerns {
-    /// Written files that their pods no longer find.
-    pub(super) data: Option<Said>,
-    /// Orders that no database holds any more.
-    pub(super) orders: Option<Said>,
+    /// Written files that their pods can no longer read.
+    pub(super) data: Option<HeadlineText>,
+    /// Orders that the databases have lost.
+    pub(super) orders: Option<HeadlineText>,
     /// A Service without endpoints.
-    pub(super) service: Option<Said>,
-    /// No pod is on its way to that Service.
+    pub(super) service: Option<HeadlineText>,
+    /// Whether no pod is about to become an endpoint of that Service.
     pub(super) is_service_stranded: bool,
     /// Configuration that is missing or stale.
-    pub(super) configuration: Option<Said>,
+    pub(super) configuration: Option<HeadlineText>,
 }
 
-/// A layer holds at most this many chains.
 const CHAINS_MAX: usize = 24;
-/// A layer looks at no more objects of one kind than this.
+/// The maximum number of objects of one kind that a layer examines.
 const OBJECTS_MAX: usize = 2_000;
-/// The components are drawn by themselves around at most this many machines.
+/// The components layer is selected automatically only up to this many nodes.
 const MACHINES_MAX: usize = 6;
 
-/// The layer to show: the one chosen by hand, else that of what is wrong, else the scenario's.
-pub(super) fn layer(
-    scene: &Scene<'_>,
-    cluster: &Cluster,
-    chosen: Option<Topic>,
+/// Builds the layer selected by the user. Falls back to the layer of the current problem, then to the
+/// scenario's topic.
+pub(super) fn build_layer(
+    cx: &ViewContext<'_>,
+    cluster: &ClusterPicture,
+    selected: Option<LayerKind>,
 ) -> (Layer, Concerns) {
-    let writes = written_data::writes(scene, cluster.is_crowded());
-    let (service, is_service_stranded) = services::concern(scene, cluster).unzip();
+    let writes = written_data::written_files(cx, cluster.is_crowded());
+    let (service, is_service_stranded) = services::describe_empty_service(cx, cluster).unzip();
     let mut concerns = Concerns {
-        data: written_data::concern(scene, &writes),
-        orders: written_data::lost_orders(scene),
+        data: written_data::describe_lost_files(cx, &writes),
+        orders: written_data::describe_lost_orders(cx),
         service,
         is_service_stranded: is_service_stranded == Some(true),
         configuration: None,
     };
-    let subject = chosen.unwrap_or_else(|| subject(scene, cluster, &concerns));
+    let subject = selected.unwrap_or_else(|| choose_topic(cx, cluster, &concerns));
     let mut nodes = Vec::new();
-    let mut all = match subject {
-        Topic::Machines => return (Layer::Machines, concerns),
-        Topic::Components => {
-            return (Layer::Components(Box::new(components::components(scene, cluster))), concerns);
+    let mut chains = match subject {
+        LayerKind::Machines => return (Layer::Machines, concerns),
+        LayerKind::Components => {
+            return (
+                Layer::Components(Box::new(components::build_components(cx, cluster))),
+                concerns,
+            );
         }
-        Topic::Services => {
-            nodes = services::rules(scene, cluster);
-            services::chains(scene, cluster)
+        LayerKind::Services => {
+            nodes = services::proxy_rule_tiles(cx, cluster);
+            services::build_chains(cx, cluster)
         }
-        Topic::Configuration => configuration::chains(scene, cluster, &mut concerns.configuration),
-        Topic::Volumes => volumes::chains(scene, cluster, &writes),
+        LayerKind::Configuration => {
+            configuration::build_chains(cx, cluster, &mut concerns.configuration)
+        }
+        LayerKind::Volumes => volumes::build_chains(cx, cluster, &writes),
     };
-    // Configuration that nobody uses says less than the machines do.
-    let is_unused = subject == Topic::Configuration && all.iter().all(|own| own.sinks.is_empty());
-    if chosen.is_none() && (all.is_empty() || is_unused) {
+    // Prefer the machines layer if no pod uses the configuration.
+    let is_unused =
+        subject == LayerKind::Configuration && chains.iter().all(|chain| chain.sinks.is_empty());
+    if selected.is_none() && (chains.is_empty() || is_unused) {
         return (Layer::Machines, concerns);
     }
-    let more = all.len().saturating_sub(CHAINS_MAX);
-    if more > 0 {
-        all.sort_by_key(|own: &Chain| std::cmp::Reverse(own.state()));
-        all.truncate(CHAINS_MAX);
+    let omitted = chains.len().saturating_sub(CHAINS_MAX);
+    if omitted > 0 {
+        chains.sort_by_key(|chain: &Chain| std::cmp::Reverse(chain.state()));
+        chains.truncate(CHAINS_MAX);
     }
-    (Layer::Chains(Chains { subject, all, more, nodes }), concerns)
+    (Layer::Chains(Chains { subject, all: chains, hidden: omitted, nodes }), concerns)
 }
 
-fn subject(scene: &Scene<'_>, cluster: &Cluster, concerns: &Concerns) -> Topic {
+fn choose_topic(cx: &ViewContext<'_>, cluster: &ClusterPicture, concerns: &Concerns) -> LayerKind {
     if cluster.is_crowded() {
-        return Topic::Machines;
+        return LayerKind::Machines;
     }
-    let planned = match scenario_subject::of(scene.run.plan()) {
-        Topic::Components if cluster.room() > MACHINES_MAX => Topic::Machines,
-        subject @ (Topic::Machines
-        | Topic::Components
-        | Topic::Services
-        | Topic::Configuration
-        | Topic::Volumes) => subject,
+    let planned = match scenario_subject::infer_topic(cx.run.plan()) {
+        LayerKind::Components if cluster.room() > MACHINES_MAX => LayerKind::Machines,
+        subject @ (LayerKind::Machines
+        | LayerKind::Components
+        | LayerKind::Services
+        | LayerKind::Configuration
+        | LayerKind::Volumes) => subject,
     };
-    // A failing machine or control plane is the cause of whatever else is wrong.
+    // Treat a node or control plane failure as the cause of any other problem.
     if cluster.shut.is_some()
         || !cluster.idle.is_empty()
         || cluster.nodes().any(|node| node.fault.is_some())
     {
         return planned;
     }
-    let broken =
-        cluster.nodes().flat_map(|node| &node.pods).filter(|pod| pod.look == PodLook::Broken);
-    let refused = cluster.waiting.iter().filter(|pod| pod.lack == Lack::Match);
-    let stuck = broken.map(|pod| &pod.target).chain(refused.map(|pod| &pod.target));
-    let stuck: Vec<&Pod> = stuck.filter_map(|target| pod_of(scene, target)).collect();
-    if concerns.data.is_some() || stuck.iter().any(|pod| volumes::lacks_storage(scene, pod)) {
-        Topic::Volumes
-    } else if stuck.iter().any(|pod| configuration::lacks_source(scene, pod)) {
-        Topic::Configuration
-    } else if concerns.is_service_stranded && stuck.is_empty() && planned == Topic::Machines {
-        Topic::Services
+    let broken = cluster
+        .nodes()
+        .flat_map(|node| &node.pods)
+        .filter(|pod| pod.look == PodDisplayState::Broken);
+    let unschedulable = cluster.waiting.iter().filter(|pod| pod.lack == PendingReason::Match);
+    let stuck = broken.map(|pod| &pod.target).chain(unschedulable.map(|pod| &pod.target));
+    let stuck: Vec<&Pod> = stuck.filter_map(|target| target_pod(cx, target)).collect();
+    if concerns.data.is_some() || stuck.iter().any(|pod| volumes::is_waiting_for_claim(cx, pod)) {
+        LayerKind::Volumes
+    } else if stuck.iter().any(|pod| configuration::has_missing_config(cx, pod)) {
+        LayerKind::Configuration
+    } else if concerns.is_service_stranded && stuck.is_empty() && planned == LayerKind::Machines {
+        LayerKind::Services
     } else {
         planned
     }
 }
 
-/// The Pod object that a target names.
-pub(super) fn pod_of<'s>(scene: &Scene<'s>, target: &Target) -> Option<&'s Pod> {
+pub(super) fn target_pod<'s>(cx: &ViewContext<'s>, target: &Target) -> Option<&'s Pod> {
     let Target::Object(Kind::Pod, key) = target else { return None };
-    let Object::Pod(pod) = scene.seen.model.get(Kind::Pod, key)? else { return None };
+    let Object::Pod(pod) = cx.seen.model.get(Kind::Pod, key)? else { return None };
     Some(pod)
 }
 
-/// The changes of objects so far, each with its time.
 pub(super) fn changes_newest_first<'s>(
-    scene: &Scene<'s>,
+    cx: &ViewContext<'s>,
 ) -> impl Iterator<Item = (SimTime, &'s Change)> + use<'s> {
-    let facts = &scene.seen.facts;
+    let facts = &cx.seen.facts;
     (0..u32::try_from(facts.len()).unwrap_or(u32::MAX)).rev().filter_map(move |id| {
         let fact = facts.get(FactId(id))?;
         let What::Changed(change) = &fact.what else { return None };
@@ -147,35 +155,37 @@ pub(super) fn changes_newest_first<'s>(
     })
 }
 
-/// The pods of applications that have not ended.
-fn application_pods<'s>(scene: &Scene<'s>) -> impl Iterator<Item = &'s Pod> + use<'s> {
-    let pods = scene.seen.model.of::<Pod>().filter(|pod| !is_of_system(pod) && !pod.is_terminal());
+/// The non-system pods that are not in a terminal phase.
+fn application_pods<'s>(cx: &ViewContext<'s>) -> impl Iterator<Item = &'s Pod> + use<'s> {
+    let pods = cx.seen.model.of::<Pod>().filter(|pod| !is_of_system(pod) && !pod.is_terminal());
     pods.take(OBJECTS_MAX)
 }
 
 /// A pod's name without the hash of its template: `web-x7k2p`.
 fn short_name(pod: &Pod) -> String {
-    let name = shown(&pod.metadata.key());
+    let name = display_key(&pod.metadata.key());
     match pod.metadata.labels.get("pod-template-hash") {
         Some(hash) => name.replacen(&format!("-{hash}-"), "-", 1),
         None => name,
     }
 }
 
-/// A pod in its actual state, with its node.
-fn pod_tile(cluster: &Cluster, pod: &Pod) -> Tile {
+/// Builds a tile that shows a pod's actual state and its node.
+fn pod_tile(cluster: &ClusterPicture, pod: &Pod) -> Tile {
     let target = Target::Object(Kind::Pod, pod.metadata.key());
     let node = cluster.nodes().find(|node| node.name == pod.spec.node_name);
-    let drawn = node.and_then(|node| node.pods.iter().find(|own| own.target == target));
+    let drawn = node.and_then(|node| node.pods.iter().find(|pod| pod.target == target));
     let reported = PodState::of(pod);
-    let state = match (drawn.map(|own| own.look), reported.health) {
-        (Some(PodLook::Gone), _) => State::Lost,
-        (Some(PodLook::Ends), _) => State::Idle,
-        (Some(PodLook::Full), _) => State::Degraded,
-        (Some(PodLook::Broken), _) | (None, Health::Bad | Health::Unknown) => State::Broken,
-        (Some(PodLook::Works), _) | (None, Health::Good) => State::Well,
-        (Some(PodLook::Starts(_)), _) | (None, Health::Starting | Health::Waiting) => {
-            State::Starting
+    let state = match (drawn.map(|pod| pod.look), reported.health) {
+        (Some(PodDisplayState::Gone), _) => ElementState::Lost,
+        (Some(PodDisplayState::Ends), _) => ElementState::Idle,
+        (Some(PodDisplayState::Full), _) => ElementState::Degraded,
+        (Some(PodDisplayState::Broken), _) | (None, Health::Bad | Health::Unknown) => {
+            ElementState::Broken
+        }
+        (Some(PodDisplayState::Works), _) | (None, Health::Good) => ElementState::Well,
+        (Some(PodDisplayState::Starts(_)), _) | (None, Health::Starting | Health::Waiting) => {
+            ElementState::Starting
         }
     };
     let note = if pod.spec.node_name.is_empty() {
@@ -183,12 +193,11 @@ fn pod_tile(cluster: &Cluster, pod: &Pod) -> Tile {
     } else {
         pod.spec.node_name.to_string()
     };
-    Tile { target: Some(target), name: short_name(pod), note, state, link: Link::Open }
+    Tile { target: Some(target), name: short_name(pod), note, state, link: WireState::Open }
 }
 
-/// The beginning of a user's value, fit for one line.
+/// Truncates a user-supplied value to fit on one line.
 fn excerpt(text: &str) -> String {
-    let shown: String =
-        text.trim().chars().take_while(|letter| !letter.is_control()).take(40).collect();
-    if shown.len() < text.trim().len() { format!("{shown}…") } else { shown }
+    let prefix: String = text.trim().chars().take_while(|ch| !ch.is_control()).take(40).collect();
+    if prefix.len() < text.trim().len() { format!("{prefix}…") } else { prefix }
 }

@@ -1,10 +1,10 @@
 //! Decides what a scenario is about from its steps, expectations, bookmarks and clients.
 //!
-//! Each of them votes for a subject. A step counts for more than a check, since it is what the
-//! reader watches. The machines win a tie, so the map stays quiet where nothing asks for a layer.
+//! Each of them votes for a topic. A step weighs more than a check, because the user watches the steps. Ties
+//! go to the machines layer, so the map shows no extra layer unless one is needed.
 
 use crate::api::Kind;
-use crate::dashboard::picture::Topic;
+use crate::dashboard::picture::LayerKind;
 use crate::scenario::expect::Expectation;
 use crate::scenario::expect::count::Events;
 use crate::scenario::expect::event_filter::EventFilter;
@@ -13,23 +13,22 @@ use crate::scenario::plan::{Plan, PlannedStep};
 use crate::scenario::steps::Action;
 use crate::scenario::target::{Election, Target};
 
-const STEP: usize = 3;
-const CHECK: usize = 2;
+const STEP_WEIGHT: usize = 3;
+const CHECK_WEIGHT: usize = 2;
 
-const KINDS: [(Topic, &[Kind]); 3] = [
-    (Topic::Services, &[Kind::Service, Kind::EndpointSlice]),
-    (Topic::Configuration, &[Kind::ConfigMap, Kind::Secret]),
+const TOPIC_KINDS: [(LayerKind, &[Kind]); 3] = [
+    (LayerKind::Services, &[Kind::Service, Kind::EndpointSlice]),
+    (LayerKind::Configuration, &[Kind::ConfigMap, Kind::Secret]),
     (
-        Topic::Volumes,
+        LayerKind::Volumes,
         &[Kind::PersistentVolumeClaim, Kind::PersistentVolume, Kind::VolumeAttachment],
     ),
 ];
 
-/// The reasons of Events.
-const REASONS: [(Topic, &[&str]); 4] = [
-    (Topic::Machines, &["NodeNotReady", "Evicted", "BackOff"]),
+const TOPIC_EVENT_REASONS: [(LayerKind, &[&str]); 4] = [
+    (LayerKind::Machines, &["NodeNotReady", "Evicted", "BackOff"]),
     (
-        Topic::Components,
+        LayerKind::Components,
         &[
             "Scheduled",
             "Pulling",
@@ -41,17 +40,16 @@ const REASONS: [(Topic, &[&str]); 4] = [
             "FailedCreate",
         ],
     ),
-    (Topic::Services, &["EnsuringLoadBalancer", "EnsuredLoadBalancer"]),
+    (LayerKind::Services, &["EnsuringLoadBalancer", "EnsuredLoadBalancer"]),
     (
-        Topic::Volumes,
+        LayerKind::Volumes,
         &["FailedAttachVolume", "SuccessfulAttachVolume", "FailedBinding", "ProvisioningFailed"],
     ),
 ];
 
-/// The words of steps.
-const STEPS: [(Topic, &[&str]); 3] = [
+const TOPIC_STEP_NAMES: [(LayerKind, &[&str]); 3] = [
     (
-        Topic::Machines,
+        LayerKind::Machines,
         &[
             "partition",
             "shut_down",
@@ -63,74 +61,80 @@ const STEPS: [(Topic, &[&str]); 3] = [
             "set_image",
         ],
     ),
-    (Topic::Components, &["put_manifest", "use_context", "flood", "renew_certificates"]),
-    (Topic::Volumes, &["write"]),
+    (LayerKind::Components, &["put_manifest", "use_context", "flood", "renew_certificates"]),
+    (LayerKind::Volumes, &["write"]),
 ];
 
-fn listed<T: PartialEq>(table: &[(Topic, &[T])], item: &T) -> Option<Topic> {
-    table.iter().find(|(_, all)| all.contains(item)).map(|(subject, _)| *subject)
+fn lookup_topic<T: PartialEq>(table: &[(LayerKind, &[T])], key: &T) -> Option<LayerKind> {
+    table.iter().find(|(_, keys)| keys.contains(key)).map(|(topic, _)| *topic)
 }
 
-pub(super) fn of(plan: &Plan) -> Topic {
-    let mut votes = vec![(Topic::Machines, 1)];
-    votes.extend(plan.steps.iter().filter_map(of_step));
-    let mut open: Vec<&Predicate> =
-        plan.bookmarks.iter().filter_map(|own| Some(&own.first.as_ref()?.value)).collect();
+pub(super) fn infer_topic(plan: &Plan) -> LayerKind {
+    let mut votes = vec![(LayerKind::Machines, 1)];
+    votes.extend(plan.steps.iter().filter_map(step_vote));
+    let mut pending: Vec<&Predicate> = plan
+        .bookmarks
+        .iter()
+        .filter_map(|bookmark| Some(&bookmark.first.as_ref()?.value))
+        .collect();
     for expectation in &plan.expect {
         match &expectation.value {
-            Expectation::Always(own) | Expectation::Never(own) => open.push(&own.that),
-            Expectation::Eventually(own) | Expectation::Settles(own) => open.push(&own.that),
-            Expectation::Before(own) => open.extend([&own.first, &own.then]),
-            Expectation::Count(own) => {
-                let Events::Event(filter) = &own.of;
-                votes.extend(of_event(filter).map(|subject| (subject, CHECK)));
+            Expectation::Always(check) | Expectation::Never(check) => pending.push(&check.that),
+            Expectation::Eventually(check) | Expectation::Settles(check) => {
+                pending.push(&check.that)
+            }
+            Expectation::Before(check) => pending.extend([&check.first, &check.then]),
+            Expectation::Count(check) => {
+                let Events::Event(filter) = &check.of;
+                votes.extend(event_topic(filter).map(|topic| (topic, CHECK_WEIGHT)));
             }
             Expectation::Guarantee(_) | Expectation::Requests(_) | Expectation::Upkeep(_) => {}
         }
     }
-    while let Some(predicate) = open.pop() {
-        votes.extend(of_predicate(predicate, &mut open).map(|subject| (subject, CHECK)));
+    while let Some(predicate) = pending.pop() {
+        votes.extend(predicate_topic(predicate, &mut pending).map(|topic| (topic, CHECK_WEIGHT)));
     }
-    // Clients that stand in different places, or call different Services, are there to be compared.
-    if plan.traffic.len() > 1 && plan.traffic.iter().all(|own| own.through.is_empty()) {
-        votes.push((Topic::Services, plan.traffic.len()));
+    // Clients in different locations, or with different Services, are meant to be compared.
+    if plan.traffic.len() > 1 && plan.traffic.iter().all(|client| client.through.is_empty()) {
+        votes.push((LayerKind::Services, plan.traffic.len()));
     }
     let runtimes = || plan.cluster.nodes.iter().map(|node| &node.runtime);
-    if runtimes().zip(runtimes().skip(1)).any(|(one, next)| one != next) {
-        votes.push((Topic::Components, STEP));
+    if runtimes().zip(runtimes().skip(1)).any(|(runtime, next)| runtime != next) {
+        votes.push((LayerKind::Components, STEP_WEIGHT));
     }
-    let sum = |subject: &Topic| -> usize {
-        votes.iter().filter(|(own, _)| own == subject).map(|(_, weight)| weight).sum()
+    let sum = |topic: &LayerKind| -> usize {
+        votes.iter().filter(|(vote, _)| vote == topic).map(|(_, weight)| weight).sum()
     };
-    Topic::ALL.into_iter().rev().max_by_key(sum).unwrap_or_default()
+    LayerKind::ALL.into_iter().rev().max_by_key(sum).unwrap_or_default()
 }
 
-fn of_step(step: &PlannedStep) -> Option<(Topic, usize)> {
+fn step_vote(step: &PlannedStep) -> Option<(LayerKind, usize)> {
     let action = &step.action.value;
-    let subject = if let Action::Crash(own) = action {
-        return Some(of_target(&own.target.value));
-    } else if let Action::Pause(own) = action {
-        return Some(of_target(&own.target.value));
-    } else if let Action::Delete(own) = action {
-        listed(&KINDS, &own.of.value.kind)
+    let topic = if let Action::Crash(crash) = action {
+        return Some(target_vote(&crash.target.value));
+    } else if let Action::Pause(pause) = action {
+        return Some(target_vote(&pause.target.value));
+    } else if let Action::Delete(delete) = action {
+        lookup_topic(&TOPIC_KINDS, &delete.of.value.kind)
     } else if let Some(first) = step.objects.first() {
-        // A whole application comes with its Service and its configuration, and is about neither.
-        listed(&KINDS, &first.kind())
-            .filter(|_| step.objects.iter().all(|own| listed(&KINDS, &own.kind()).is_some()))
+        // Applying a complete application does not count as a vote for its Service or configuration.
+        lookup_topic(&TOPIC_KINDS, &first.kind()).filter(|_| {
+            step.objects.iter().all(|object| lookup_topic(&TOPIC_KINDS, &object.kind()).is_some())
+        })
     } else {
-        listed(&STEPS, &action.word())
+        lookup_topic(&TOPIC_STEP_NAMES, &action.word())
     };
-    subject.map(|subject| (subject, STEP))
+    topic.map(|topic| (topic, STEP_WEIGHT))
 }
 
-/// Whoever stops one program and not its machine asks about that program.
-fn of_target(target: &Target) -> (Topic, usize) {
+/// Stopping a single component, as opposed to its machine, is a vote for that component's topic.
+fn target_vote(target: &Target) -> (LayerKind, usize) {
     match target {
         Target::Node(_) | Target::Zone(_) | Target::HostOf(_) | Target::Outside => {
-            (Topic::Machines, STEP)
+            (LayerKind::Machines, STEP_WEIGHT)
         }
-        Target::Etcd(_) | Target::Leader(Election::Etcd) => (Topic::Machines, 2 * STEP),
-        Target::Proxy(_) => (Topic::Services, 2 * STEP),
+        Target::Etcd(_) | Target::Leader(Election::Etcd) => (LayerKind::Machines, 2 * STEP_WEIGHT),
+        Target::Proxy(_) => (LayerKind::Services, 2 * STEP_WEIGHT),
         Target::ControlPlane(_)
         | Target::Apiserver(_)
         | Target::Scheduler(_)
@@ -138,39 +142,45 @@ fn of_target(target: &Target) -> (Topic, usize) {
         | Target::Kubelet(_)
         | Target::Runtime(_)
         | Target::Leader(Election::Scheduler | Election::ControllerManager) => {
-            (Topic::Components, 2 * STEP)
+            (LayerKind::Components, 2 * STEP_WEIGHT)
         }
     }
 }
 
-fn of_event(filter: &EventFilter) -> Option<Topic> {
-    let reason = filter.reason.as_ref().and_then(|own| listed(&REASONS, &own.value.as_str()));
-    reason.or_else(|| listed(&KINDS, &filter.about.as_ref()?.value.kind))
+fn event_topic(filter: &EventFilter) -> Option<LayerKind> {
+    let reason = filter
+        .reason
+        .as_ref()
+        .and_then(|reason| lookup_topic(&TOPIC_EVENT_REASONS, &reason.value.as_str()));
+    reason.or_else(|| lookup_topic(&TOPIC_KINDS, &filter.about.as_ref()?.value.kind))
 }
 
-/// The subject of a predicate; the parts of a compound one are added to `open`.
-fn of_predicate<'p>(predicate: &'p Predicate, open: &mut Vec<&'p Predicate>) -> Option<Topic> {
+/// Returns the topic of a predicate. Pushes the operands of a compound predicate onto `pending`.
+fn predicate_topic<'p>(
+    predicate: &'p Predicate,
+    pending: &mut Vec<&'p Predicate>,
+) -> Option<LayerKind> {
     match predicate {
-        Predicate::All(parts) | Predicate::Any(parts) => open.extend(parts),
-        Predicate::Not(part) => open.push(part),
-        Predicate::Data(_) => return Some(Topic::Volumes),
-        Predicate::Endpoints(_) => return Some(Topic::Services),
+        Predicate::All(parts) | Predicate::Any(parts) => pending.extend(parts),
+        Predicate::Not(part) => pending.push(part),
+        Predicate::Data(_) => return Some(LayerKind::Volumes),
+        Predicate::Endpoints(_) => return Some(LayerKind::Services),
         Predicate::Can(_) | Predicate::WhoCan(_) | Predicate::Audited(_) => {
-            return Some(Topic::Components);
+            return Some(LayerKind::Components);
         }
-        Predicate::Event(filter) => return of_event(filter),
-        Predicate::Exists(own) => return listed(&KINDS, &own.of.value.kind),
-        Predicate::Field(own) => return listed(&KINDS, &own.of.value.kind),
+        Predicate::Event(filter) => return event_topic(filter),
+        Predicate::Exists(check) => return lookup_topic(&TOPIC_KINDS, &check.of.value.kind),
+        Predicate::Field(check) => return lookup_topic(&TOPIC_KINDS, &check.of.value.kind),
         Predicate::Tainted(_)
         | Predicate::Cordoned(_)
         | Predicate::Leader(Election::Etcd)
         | Predicate::Holds(_)
         | Predicate::Etcd(_)
         | Predicate::Linearizable(_) => {
-            return Some(Topic::Machines);
+            return Some(LayerKind::Machines);
         }
         Predicate::Leader(Election::Scheduler | Election::ControllerManager) => {
-            return Some(Topic::Components);
+            return Some(LayerKind::Components);
         }
         Predicate::Ready(_)
         | Predicate::Available(_)

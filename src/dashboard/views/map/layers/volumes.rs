@@ -7,210 +7,242 @@ use crate::api::{
     VolumeAttachment,
 };
 use crate::dashboard::page_model::Target;
-use crate::dashboard::picture::{Card, Chain, Cluster, Link, State, Tile};
-use crate::dashboard::view_context::Scene;
-use crate::dashboard::views::shared_helpers::shown;
+use crate::dashboard::picture::{Card, Chain, ClusterPicture, ElementState, Tile, WireState};
+use crate::dashboard::view_context::ViewContext;
+use crate::dashboard::views::shared_helpers::display_key;
 use crate::kernel::OrderedMap;
 use crate::narration::number_format;
 use crate::texts::Key as _;
 use crate::texts::dashboard::views::map_layers::LayerLabel as W;
 
-use super::written_data::{Fate, Store, Write, database_pods, lost_orders, store_at, stores};
+use super::written_data::{
+    BackingStore, FileOutcome, WrittenFile, database_pods, describe_lost_orders, store_at,
+    volume_stores,
+};
 use super::{OBJECTS_MAX, application_pods, pod_tile};
 
-fn claim<'s>(scene: &Scene<'s>, key: &ObjectKey) -> Option<&'s PersistentVolumeClaim> {
-    PersistentVolumeClaim::of(scene.seen.model.get(Kind::PersistentVolumeClaim, key)?)
+fn get_claim<'s>(cx: &ViewContext<'s>, key: &ObjectKey) -> Option<&'s PersistentVolumeClaim> {
+    PersistentVolumeClaim::of(cx.seen.model.get(Kind::PersistentVolumeClaim, key)?)
         .map(AsRef::as_ref)
 }
 
-fn volume<'s>(scene: &Scene<'s>, claim: &PersistentVolumeClaim) -> Option<&'s PersistentVolume> {
+fn bound_volume<'s>(
+    cx: &ViewContext<'s>,
+    claim: &PersistentVolumeClaim,
+) -> Option<&'s PersistentVolume> {
     let key = ObjectKey::new("", claim.spec.volume_name.clone());
-    PersistentVolume::of(scene.seen.model.get(Kind::PersistentVolume, &key)?).map(AsRef::as_ref)
+    PersistentVolume::of(cx.seen.model.get(Kind::PersistentVolume, &key)?).map(AsRef::as_ref)
 }
 
-fn attached_to<'s>(scene: &Scene<'s>, volume: &PersistentVolume) -> Vec<&'s str> {
-    let all = scene.seen.model.of::<VolumeAttachment>();
-    let own = all.filter(|own| {
-        own.status.attached && own.spec.source.persistent_volume_name == volume.metadata.name
+fn attached_nodes<'s>(cx: &ViewContext<'s>, volume: &PersistentVolume) -> Vec<&'s str> {
+    let attachments = cx.seen.model.of::<VolumeAttachment>();
+    let attached = attachments.filter(|attachment| {
+        attachment.status.attached
+            && attachment.spec.source.persistent_volume_name == volume.metadata.name
     });
-    own.map(|own| own.spec.node_name.as_str()).collect()
+    attached.map(|attachment| attachment.spec.node_name.as_str()).collect()
 }
 
-/// Whether a pod cannot use a claim now: it is missing, unbound, another pod's, or its disk is elsewhere.
-fn is_out_of_reach(scene: &Scene<'_>, pod: &Pod, key: &ObjectKey) -> bool {
-    let Some(volume) = claim(scene, key).and_then(|own| volume(scene, own)) else { return true };
+/// Whether a claim is missing or unbound, or its disk is not attached to the pod's node.
+fn is_claim_unavailable(cx: &ViewContext<'_>, pod: &Pod, key: &ObjectKey) -> bool {
+    let Some(volume) = get_claim(cx, key).and_then(|claim| bound_volume(cx, claim)) else {
+        return true;
+    };
     let node = pod.spec.node_name.as_str();
-    volume.attacher().is_some() && !node.is_empty() && !attached_to(scene, volume).contains(&node)
+    volume.attacher().is_some() && !node.is_empty() && !attached_nodes(cx, volume).contains(&node)
 }
 
-/// Whether a pod waits for one of its claims.
-pub(super) fn lacks_storage(scene: &Scene<'_>, pod: &Pod) -> bool {
-    stores(pod)
-        .any(|(_, store)| matches!(&store, Store::Claim(key) if is_out_of_reach(scene, pod, key)))
+pub(super) fn is_waiting_for_claim(cx: &ViewContext<'_>, pod: &Pod) -> bool {
+    volume_stores(pod)
+        .any(|(_, store)| matches!(&store, BackingStore::Claim(key) if is_claim_unavailable(cx, pod, key)))
 }
 
-/// A store and whose it is: pods share a claim, and have every other store for themselves.
-type Place = (Option<ObjectKey>, Store);
+/// A store and the pod that owns it. Claims are shared and have no owner.
+type StorageKey = (Option<ObjectKey>, BackingStore);
 
-fn place(pod: &Pod, store: Store) -> Place {
-    ((!matches!(store, Store::Claim(_))).then(|| pod.metadata.key()), store)
+fn storage_key(pod: &Pod, store: BackingStore) -> StorageKey {
+    ((!matches!(store, BackingStore::Claim(_))).then(|| pod.metadata.key()), store)
 }
 
-/// Who uses a place, and what was written there.
+/// The pods that use a store and the files written to it.
 #[derive(Default)]
-struct Use<'s> {
+struct StorageUsage<'s> {
     pods: Vec<&'s Pod>,
-    writes: Vec<&'s Write<'s>>,
-    keeps_orders: bool,
+    writes: Vec<&'s WrittenFile<'s>>,
+    stores_orders: bool,
 }
 
-pub(super) fn chains<'s>(
-    scene: &Scene<'s>,
-    cluster: &Cluster,
-    writes: &'s [Write<'s>],
+pub(super) fn build_chains<'s>(
+    cx: &ViewContext<'s>,
+    cluster: &ClusterPicture,
+    writes: &'s [WrittenFile<'s>],
 ) -> Vec<Chain> {
-    fn used_by<'m, 's>(
-        places: &'m mut OrderedMap<Place, Use<'s>>,
+    fn record_usage<'m, 's>(
+        usages: &'m mut OrderedMap<StorageKey, StorageUsage<'s>>,
         pod: &'s Pod,
-        store: Store,
-    ) -> &'m mut Use<'s> {
-        let own = places.entry(place(pod, store)).or_default();
-        if own.pods.iter().all(|known| known.metadata.uid != pod.metadata.uid) {
-            own.pods.push(pod);
+        store: BackingStore,
+    ) -> &'m mut StorageUsage<'s> {
+        let usage = usages.entry(storage_key(pod, store)).or_default();
+        if usage.pods.iter().all(|other| other.metadata.uid != pod.metadata.uid) {
+            usage.pods.push(pod);
         }
-        own
+        usage
     }
-    let mut places: OrderedMap<Place, Use<'s>> = OrderedMap::new();
-    let claims = scene
+    let mut usages: OrderedMap<StorageKey, StorageUsage<'s>> = OrderedMap::new();
+    let claims = cx
         .seen
         .model
         .keys(Kind::PersistentVolumeClaim)
         .filter(|key| key.namespace != NS_KUBE_SYSTEM);
-    places.extend(
-        claims.take(OBJECTS_MAX).map(|key| ((None, Store::Claim(key.clone())), Use::default())),
+    usages.extend(
+        claims
+            .take(OBJECTS_MAX)
+            .map(|key| ((None, BackingStore::Claim(key.clone())), StorageUsage::default())),
     );
-    for pod in application_pods(scene) {
-        for (_, store) in stores(pod) {
-            used_by(&mut places, pod, store);
+    for pod in application_pods(cx) {
+        for (_, store) in volume_stores(pod) {
+            record_usage(&mut usages, pod, store);
         }
     }
     for write in writes {
-        let own = match write.heir {
-            Some(pod) => used_by(&mut places, pod, write.store.clone()),
-            None => places.entry(place(write.writer, write.store.clone())).or_default(),
+        let usage = match write.successor {
+            Some(pod) => record_usage(&mut usages, pod, write.store.clone()),
+            None => usages.entry(storage_key(write.writer, write.store.clone())).or_default(),
         };
-        own.writes.push(write);
+        usage.writes.push(write);
     }
-    for pod in database_pods(scene) {
-        // A database keeps its orders in its first mount.
-        let mount = pod.spec.containers.first().and_then(|own| own.volume_mounts.first());
-        if let Some(store) = store_at(pod, None, mount.map_or("/", |own| own.mount_path.as_str())) {
-            used_by(&mut places, pod, store).keeps_orders = true;
+    for pod in database_pods(cx) {
+        // A database stores its orders in its first volume mount.
+        let mount =
+            pod.spec.containers.first().and_then(|container| container.volume_mounts.first());
+        if let Some(store) =
+            store_at(pod, None, mount.map_or("/", |mount| mount.mount_path.as_str()))
+        {
+            record_usage(&mut usages, pod, store).stores_orders = true;
         }
     }
-    places.into_iter().map(|((_, store), own)| chain(scene, cluster, &store, &own)).collect()
+    usages
+        .into_iter()
+        .map(|((_, store), usage)| storage_chain(cx, cluster, &store, &usage))
+        .collect()
 }
 
-fn chain(scene: &Scene<'_>, cluster: &Cluster, store: &Store, own: &Use<'_>) -> Chain {
-    let word = |key: W| key.text(scene.lang).to_owned();
-    let node = own.pods.first().map(|pod| pod.spec.node_name.to_string()).unwrap_or_default();
-    let plain = |kind: &str, name: &str, place: W, footer: String| {
+fn storage_chain(
+    cx: &ViewContext<'_>,
+    cluster: &ClusterPicture,
+    store: &BackingStore,
+    usage: &StorageUsage<'_>,
+) -> Chain {
+    let text = |key: W| key.text(cx.lang).to_owned();
+    let node = usage.pods.first().map(|pod| pod.spec.node_name.to_string()).unwrap_or_default();
+    let simple_cards = |kind: &str, name: &str, location: W, footer: String| {
         let card = Card { kind: kind.to_owned(), lines: vec![name.to_owned()], ..Card::default() };
-        (card, Some(Card { kind: word(place), footer, ..Card::default() }))
+        (card, Some(Card { kind: text(location), footer, ..Card::default() }))
     };
     let (card, mut disk) = match store {
-        Store::Container => plain(&word(W::Container), "/", W::InContainer, String::new()),
-        Store::EmptyDir(name) => plain("emptyDir", name, W::InPod, String::new()),
-        Store::HostPath(path) => plain("hostPath", path, W::OnMachine, node),
-        Store::Server(server) => plain("nfs", server, W::OnServer, String::new()),
-        Store::Claim(key) => of_claim(scene, key, &node),
-    };
-    let absent = absent(scene, own);
-    if let Some(disk) = &mut disk {
-        disk.lines = contents(scene, own);
-        if disk.lines.is_empty() {
-            disk.lines.push(word(if absent.is_some() { W::Empty } else { W::NothingWritten }));
-            disk.state = State::Idle;
+        BackingStore::Container => {
+            simple_cards(&text(W::Container), "/", W::InContainer, String::new())
         }
-        if absent.is_some() && disk.kind == word(W::Disk) {
-            disk.kind = word(W::NewDisk);
+        BackingStore::EmptyDir(name) => simple_cards("emptyDir", name, W::InPod, String::new()),
+        BackingStore::HostPath(path) => simple_cards("hostPath", path, W::OnMachine, node),
+        BackingStore::Server(server) => simple_cards("nfs", server, W::OnServer, String::new()),
+        BackingStore::Claim(key) => claim_cards(cx, key, &node),
+    };
+    let absent = lost_data_card(cx, usage);
+    if let Some(disk) = &mut disk {
+        disk.lines = content_lines(cx, usage);
+        if disk.lines.is_empty() {
+            disk.lines.push(text(if absent.is_some() { W::Empty } else { W::NothingWritten }));
+            disk.state = ElementState::Idle;
+        }
+        if absent.is_some() && disk.kind == text(W::Disk) {
+            disk.kind = text(W::NewDisk);
         }
     }
     let tile = |pod: &&Pod| {
-        let is_closed = matches!(store, Store::Claim(key) if is_out_of_reach(scene, pod, key));
-        Tile { link: if is_closed { Link::Closed } else { Link::Open }, ..pod_tile(cluster, pod) }
+        let is_closed =
+            matches!(store, BackingStore::Claim(key) if is_claim_unavailable(cx, pod, key));
+        Tile {
+            link: if is_closed { WireState::Closed } else { WireState::Open },
+            ..pod_tile(cluster, pod)
+        }
     };
-    Chain { sources: own.pods.iter().map(tile).collect(), card, sinks: Vec::new(), disk, absent }
+    Chain { sources: usage.pods.iter().map(tile).collect(), card, sinks: Vec::new(), disk, absent }
 }
 
-/// A claim, and the disk that it is bound to.
-fn of_claim(scene: &Scene<'_>, key: &ObjectKey, node: &str) -> (Card, Option<Card>) {
-    let word = |key: W| key.text(scene.lang).to_owned();
-    let mut card = Card { kind: "PVC".to_owned(), lines: vec![shown(key)], ..Card::default() };
-    let Some(claim) = claim(scene, key) else {
-        return (Card { footer: word(W::Missing), state: State::Broken, ..card }, None);
+/// Builds the cards of a claim and of its bound volume.
+fn claim_cards(cx: &ViewContext<'_>, key: &ObjectKey, node: &str) -> (Card, Option<Card>) {
+    let text = |key: W| key.text(cx.lang).to_owned();
+    let mut card =
+        Card { kind: "PVC".to_owned(), lines: vec![display_key(key)], ..Card::default() };
+    let Some(claim) = get_claim(cx, key) else {
+        return (Card { footer: text(W::Missing), state: ElementState::Broken, ..card }, None);
     };
     card.target = Some(Target::Object(Kind::PersistentVolumeClaim, key.clone()));
     card.lines
         .extend(claim.spec.resources.requests.get(&Str::from("storage")).map(ToString::to_string));
     card.footer = claim.status.phase.to_string();
     if claim.metadata.is_terminating() {
-        (card.footer, card.state) = ("Terminating".to_owned(), State::Degraded);
+        (card.footer, card.state) = ("Terminating".to_owned(), ElementState::Degraded);
     }
-    let Some(volume) = volume(scene, claim) else {
-        card.lines.push(word(W::NoDisk));
-        return (Card { state: card.state.max(State::Starting), ..card }, None);
+    let Some(volume) = bound_volume(cx, claim) else {
+        card.lines.push(text(W::NoDisk));
+        return (Card { state: card.state.max(ElementState::Starting), ..card }, None);
     };
     let (kind, footer) = match volume.medium() {
         StorageMedium::Machine(_) => (W::OnMachine, node.to_owned()),
         StorageMedium::Server(_) => (W::OnServer, String::new()),
-        StorageMedium::Disk { .. } => match attached_to(scene, volume).join(", ") {
-            nodes if nodes.is_empty() => (W::Disk, word(W::Detached)),
-            nodes => (W::Disk, W::Attached.fill(scene.lang, &[("node", nodes)])),
+        StorageMedium::Disk { .. } => match attached_nodes(cx, volume).join(", ") {
+            nodes if nodes.is_empty() => (W::Disk, text(W::Detached)),
+            nodes => (W::Disk, W::Attached.fill(cx.lang, &[("node", nodes)])),
         },
     };
     let target = Some(Target::Object(Kind::PersistentVolume, volume.metadata.key()));
-    (card, Some(Card { target, kind: word(kind), footer, ..Card::default() }))
+    (card, Some(Card { target, kind: text(kind), footer, ..Card::default() }))
 }
 
-/// A file as its name and its content.
-fn file(write: &Write<'_>) -> String {
+/// Formats a file as `name: content`.
+fn format_file(write: &WrittenFile<'_>) -> String {
     let name = super::excerpt(write.path.rsplit('/').next().unwrap_or(write.path));
     write.text.as_ref().map_or_else(|| name.clone(), |text| format!("{name}: {text}"))
 }
 
-/// What the pods of a place find there.
-fn contents(scene: &Scene<'_>, own: &Use<'_>) -> Vec<String> {
-    let kept = own.writes.iter().filter(|write| write.fate == Fate::Kept);
-    let mut lines: Vec<String> = kept.map(|write| format!("■ {}", file(write))).collect();
+/// Lists the data that the pods can read from a store.
+fn content_lines(cx: &ViewContext<'_>, usage: &StorageUsage<'_>) -> Vec<String> {
+    let readable = usage.writes.iter().filter(|write| write.outcome == FileOutcome::Readable);
+    let mut lines: Vec<String> =
+        readable.map(|write| format!("■ {}", format_file(write))).collect();
     lines.dedup();
-    if own.keeps_orders {
-        // Where orders lie in several places, the observer does not tell whose each is.
-        match scene.seen.disks.databases()[..] {
+    if usage.stores_orders {
+        // With several databases, the observer cannot attribute the order counts.
+        match cx.seen.disks.databases()[..] {
             [] => {}
             [count] => lines.push(format!(
                 "■ {}",
-                W::Orders.fill(scene.lang, &[("count", number_format::count(scene.lang, count))])
+                W::Orders.fill(cx.lang, &[("count", number_format::count(cx.lang, count))])
             )),
-            _ => lines.push(format!("■ {}", W::OrdersKept.text(scene.lang))),
+            _ => lines.push(format!("■ {}", W::OrdersKept.text(cx.lang))),
         }
     }
     lines
 }
 
-/// What they no longer find.
-fn absent(scene: &Scene<'_>, own: &Use<'_>) -> Option<Card> {
-    let word = |key: W| key.text(scene.lang).to_owned();
-    let lost: Vec<_> = own.writes.iter().filter(|write| write.fate != Fate::Kept).collect();
-    let mut lines: Vec<String> = lost.iter().map(|write| file(write)).collect();
-    if own.keeps_orders && lost_orders(scene).is_some() {
-        lines.push(word(W::OldOrders));
+/// Builds a card for the data that the pods can no longer read.
+fn lost_data_card(cx: &ViewContext<'_>, usage: &StorageUsage<'_>) -> Option<Card> {
+    let text = |key: W| key.text(cx.lang).to_owned();
+    let lost: Vec<_> =
+        usage.writes.iter().filter(|write| write.outcome != FileOutcome::Readable).collect();
+    let mut lines: Vec<String> = lost.iter().map(|write| format_file(write)).collect();
+    if usage.stores_orders && describe_lost_orders(cx).is_some() {
+        lines.push(text(W::OldOrders));
     }
-    let (footer, state) = match lost.first().map(|write| &write.fate) {
-        Some(Fate::Left(place)) => {
-            (W::DataLeft.fill(scene.lang, &[("place", place)]), State::Degraded)
+    let (footer, state) = match lost.first().map(|write| &write.outcome) {
+        Some(FileOutcome::Stranded(location)) => {
+            (W::DataLeft.fill(cx.lang, &[("place", location)]), ElementState::Degraded)
         }
-        Some(Fate::Gone | Fate::Kept) | None => (word(W::DataGone), State::Lost),
+        Some(FileOutcome::Lost | FileOutcome::Readable) | None => {
+            (text(W::DataGone), ElementState::Lost)
+        }
     };
-    (!lines.is_empty()).then(|| Card { target: None, kind: word(W::OldData), lines, footer, state })
+    (!lines.is_empty()).then(|| Card { target: None, kind: text(W::OldData), lines, footer, state })
 }

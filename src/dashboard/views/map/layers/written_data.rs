@@ -1,9 +1,9 @@
-//! Finds out what became of the files that programs wrote, and of the orders that databases kept.
+//! Tracks whether written files and stored database orders are still available.
 
 use crate::api::volume_source::StorageMedium;
 use crate::api::{Kind, Object, ObjectKey, Pod, PodPhase, Str};
-use crate::dashboard::view_context::Scene;
-use crate::dashboard::views::shared_helpers::shown;
+use crate::dashboard::view_context::ViewContext;
+use crate::dashboard::views::shared_helpers::display_key;
 use crate::kernel::{OrderedMap, OrderedSet};
 use crate::narration::fact_sentence::workload_of;
 use crate::observe::{FactId, What};
@@ -12,14 +12,14 @@ use crate::texts::Key as _;
 use crate::texts::dashboard::views::map_layers::LayerHeadline as Says;
 use crate::wire::Note;
 
-use super::{Said, application_pods, excerpt, short_name};
+use super::{HeadlineText, application_pods, excerpt, short_name};
 
-/// So many of the latest written files are followed.
+/// The maximum number of written files to track.
 const WRITES_MAX: usize = 64;
 
-/// What holds the files under a path of a container.
+/// The storage that backs a path in a container.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub(super) enum Store {
+pub(super) enum BackingStore {
     /// The container's own file system.
     Container,
     /// An `emptyDir`, by the volume's name.
@@ -28,75 +28,72 @@ pub(super) enum Store {
     HostPath(String),
     /// An `nfs` volume, by its server.
     Server(String),
-    /// A PersistentVolumeClaim.
     Claim(ObjectKey),
 }
 
-/// The stores of a pod's volumes, each with the volume's name. Configuration is none.
-pub(super) fn stores(pod: &Pod) -> impl Iterator<Item = (&Str, Store)> {
-    pod.spec.volumes.iter().enumerate().filter_map(|(number, volume)| {
+/// The name and backing store of each of a pod's volumes, except configuration volumes.
+pub(super) fn volume_stores(pod: &Pod) -> impl Iterator<Item = (&Str, BackingStore)> {
+    pod.spec.volumes.iter().enumerate().filter_map(|(index, volume)| {
         let text = |field: &str| {
-            Some(excerpt(pod.spec.rest.at(&format!("/volumes/{number}/{field}"))?.as_str()?))
+            Some(excerpt(pod.spec.rest.at(&format!("/volumes/{index}/{field}"))?.as_str()?))
         };
         let claim = volume.claim_of(&pod.metadata.name);
-        let store =
-            claim.map(|name| Store::Claim(ObjectKey::new(pod.metadata.namespace.clone(), name)));
-        let store = store.or_else(|| text("hostPath/path").map(Store::HostPath));
-        let store = store.or_else(|| text("nfs/server").map(Store::Server));
-        let store = store
-            .or_else(|| volume.empty_dir.as_ref().map(|_| Store::EmptyDir(volume.name.clone())));
+        let store = claim
+            .map(|name| BackingStore::Claim(ObjectKey::new(pod.metadata.namespace.clone(), name)));
+        let store = store.or_else(|| text("hostPath/path").map(BackingStore::HostPath));
+        let store = store.or_else(|| text("nfs/server").map(BackingStore::Server));
+        let store = store.or_else(|| {
+            volume.empty_dir.as_ref().map(|_| BackingStore::EmptyDir(volume.name.clone()))
+        });
         Some((&volume.name, store?))
     })
 }
 
-/// The store under a path; none where it is read-only configuration.
-pub(super) fn store_at(pod: &Pod, container: Option<&str>, path: &str) -> Option<Store> {
+/// The store that backs `path`, or `None` for read-only configuration.
+pub(super) fn store_at(pod: &Pod, container: Option<&str>, path: &str) -> Option<BackingStore> {
     let mut containers = pod.spec.containers.iter().chain(pod.spec.init_containers.iter());
-    let container = containers.find(|own| container.is_none_or(|name| own.name == name))?;
-    let holds = |folder: &str| {
-        path.strip_prefix(folder.trim_end_matches('/'))
+    let container = containers.find(|spec| container.is_none_or(|name| spec.name == name))?;
+    let contains_path = |dir: &str| {
+        path.strip_prefix(dir.trim_end_matches('/'))
             .is_some_and(|rest| rest.is_empty() || rest.starts_with('/'))
     };
-    let mounts = container.volume_mounts.iter().filter(|own| holds(&own.mount_path));
-    let Some(mount) = mounts.max_by_key(|own| own.mount_path.len()) else {
-        return Some(Store::Container);
+    let mounts = container.volume_mounts.iter().filter(|mount| contains_path(&mount.mount_path));
+    let Some(mount) = mounts.max_by_key(|mount| mount.mount_path.len()) else {
+        return Some(BackingStore::Container);
     };
-    stores(pod).find(|(name, _)| **name == mount.name).map(|(_, store)| store)
+    volume_stores(pod).find(|(name, _)| **name == mount.name).map(|(_, store)| store)
 }
 
-/// What became of a file.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(super) enum Fate {
-    /// It is where its pod, or the next one, finds it.
-    Kept,
-    /// It exists on this node or volume, which its pod no longer uses.
-    Left(String),
-    /// The place that held it is gone.
-    Gone,
+pub(super) enum FileOutcome {
+    /// The pod or its replacement can read the file.
+    Readable,
+    /// The file is on this node or volume, which the pod no longer uses.
+    Stranded(String),
+    /// The storage that held the file was deleted.
+    Lost,
 }
 
-/// A file that a program wrote.
-pub(super) struct Write<'s> {
-    /// The pod that wrote it, as it was then.
+pub(super) struct WrittenFile<'s> {
+    /// The pod that wrote the file, at the time of the write.
     pub(super) writer: &'s Pod,
-    /// That pod now, or the one that took its place.
-    pub(super) heir: Option<&'s Pod>,
-    pub(super) store: Store,
+    /// The current version of the writer, or its replacement.
+    pub(super) successor: Option<&'s Pod>,
+    pub(super) store: BackingStore,
     pub(super) path: &'s str,
-    /// Its content, where that is still known.
+    /// The file's content, if still known.
     pub(super) text: Option<String>,
-    pub(super) fate: Fate,
+    pub(super) outcome: FileOutcome,
 }
 
 /// All written files. A large cluster is searched only if its scenario writes any.
-pub(super) fn writes<'s>(scene: &Scene<'s>, is_crowded: bool) -> Vec<Write<'s>> {
-    if is_crowded && !scene.run.plan().steps.iter().any(|step| step.action.value.word() == "write")
-    {
+pub(super) fn written_files<'s>(cx: &ViewContext<'s>, is_large: bool) -> Vec<WrittenFile<'s>> {
+    if is_large && !cx.run.plan().steps.iter().any(|step| step.action.value.word() == "write") {
         return Vec::new();
     }
     // Writing a file again replaces it.
     let mut latest: OrderedMap<(&ObjectKey, &str), FactId> = OrderedMap::new();
-    for (id, fact) in scene.seen.facts.iter() {
+    for (id, fact) in cx.seen.facts.iter() {
         if let What::Noted(Note::Fault { name: "write", target, pods, .. }) = &fact.what
             && let Some((_, path)) = target.split_once(':')
         {
@@ -107,133 +104,158 @@ pub(super) fn writes<'s>(scene: &Scene<'s>, is_crowded: bool) -> Vec<Write<'s>> 
         .into_iter()
         .rev()
         .take(WRITES_MAX)
-        .filter_map(|(file, id)| write(scene, file, id))
+        .filter_map(|(file, id)| trace_written_file(cx, file, id))
         .collect()
 }
 
-/// An object as it was at a fact.
-fn object_at<'s>(scene: &Scene<'s>, id: FactId, kind: Kind, key: &ObjectKey) -> Option<&'s Object> {
-    let facts = &scene.seen.facts;
+/// Returns the version of an object at the time of fact `id`.
+fn object_at<'s>(
+    cx: &ViewContext<'s>,
+    id: FactId,
+    kind: Kind,
+    key: &ObjectKey,
+) -> Option<&'s Object> {
+    let facts = &cx.seen.facts;
     let change = |id: u32| {
         let What::Changed(change) = &facts.get(FactId(id))?.what else { return None };
         (change.kind == kind && change.key == *key).then_some(change)
     };
-    let before = (0..id.0).rev().find_map(change).and_then(|own| own.new.as_ref());
-    // An object of a dump has no fact until it changes.
+    let before = (0..id.0).rev().find_map(change).and_then(|change| change.new.as_ref());
+    // An object loaded from a dump has no fact until it changes.
     let after = || (id.0..u32::try_from(facts.len()).ok()?).find_map(change)?.old.as_ref();
-    before.or_else(after).or_else(|| scene.seen.model.get(kind, key))
+    before.or_else(after).or_else(|| cx.seen.model.get(kind, key))
 }
 
-fn workload(scene: &Scene<'_>, pod: &Pod) -> Option<String> {
-    let owner = pod.metadata.controller().filter(|own| own.kind != Kind::StatefulSet)?;
+fn workload_name(cx: &ViewContext<'_>, pod: &Pod) -> Option<String> {
+    let owner = pod.metadata.controller().filter(|owner| owner.kind != Kind::StatefulSet)?;
     let owner = format!("{}/{}", owner.kind.name(), owner.name);
-    Some(workload_of(Kind::Pod, &pod.metadata.key(), Some(&owner), scene.seen))
+    Some(workload_of(Kind::Pod, &pod.metadata.key(), Some(&owner), cx.seen))
 }
 
-fn write<'s>(
-    scene: &Scene<'s>,
+fn trace_written_file<'s>(
+    cx: &ViewContext<'s>,
     (key, path): (&ObjectKey, &'s str),
     id: FactId,
-) -> Option<Write<'s>> {
-    let (model, at) = (&scene.seen.model, scene.seen.facts.get(id)?.at);
-    let Object::Pod(writer) = object_at(scene, id, Kind::Pod, key)? else { return None };
-    let step = scene.run.plan().steps.iter().rev().filter(|step| step.at <= at).find_map(|step| {
-        let Action::Write(own) = &step.action.value else { return None };
-        (own.path == path).then_some(own)
+) -> Option<WrittenFile<'s>> {
+    let (model, at) = (&cx.seen.model, cx.seen.facts.get(id)?.at);
+    let Object::Pod(writer) = object_at(cx, id, Kind::Pod, key)? else { return None };
+    let step = cx.run.plan().steps.iter().rev().filter(|step| step.at <= at).find_map(|step| {
+        let Action::Write(step) = &step.action.value else { return None };
+        (step.path == path).then_some(step)
     });
-    let container = step.and_then(|own| own.container.as_deref());
+    let container = step.and_then(|step| step.container.as_deref());
     let store = store_at(writer, container, path)?;
-    let read = |pod: &Pod| scene.seen.disks.read(model, (pod, container), path);
-    let name = workload(scene, writer);
-    let is_heir =
-        |pod: &&Pod| pod.metadata.key() == *key || name.is_some() && workload(scene, pod) == name;
+    let read = |pod: &Pod| cx.seen.disks.read(model, (pod, container), path);
+    let name = workload_name(cx, writer);
+    let is_successor =
+        |pod: &&Pod| pod.metadata.key() == *key || name.is_some() && workload_name(cx, pod) == name;
     let is_writer = |pod: &Pod| pod.metadata.uid == writer.metadata.uid;
-    let heir = application_pods(scene)
-        .filter(is_heir)
+    let successor = application_pods(cx)
+        .filter(is_successor)
         .max_by_key(|pod| (is_writer(pod), read(pod).is_some()));
-    let found = heir.and_then(read);
-    let has_looked = heir.is_some_and(|pod| pod.status.phase == PodPhase::Running);
-    let left = |place: &str| if has_looked { Fate::Left(place.to_owned()) } else { Fate::Kept };
-    let fate = match &store {
-        _ if found.is_some() => Fate::Kept,
-        // The program gets the order to write a moment after the fact.
-        _ if heir.is_some_and(is_writer) && read(writer).is_none() => return None,
-        Store::Container | Store::EmptyDir(_) => Fate::Gone,
-        Store::HostPath(_) => left(&writer.spec.node_name),
-        Store::Server(server) => left(server),
-        Store::Claim(claim) => match place_of_claim(scene, id, claim, &writer.spec.node_name) {
-            Some(place) => left(&place),
-            None => Fate::Gone,
-        },
+    let found = successor.and_then(read);
+    let is_running = successor.is_some_and(|pod| pod.status.phase == PodPhase::Running);
+    let stranded_on = |location: &str| {
+        if is_running { FileOutcome::Stranded(location.to_owned()) } else { FileOutcome::Readable }
     };
-    let text = found.map(|own| excerpt(own)).or_else(|| step.map(|own| excerpt(&own.text.0)));
-    Some(Write { writer, heir, store, path, text, fate })
+    let outcome = match &store {
+        _ if found.is_some() => FileOutcome::Readable,
+        // The program receives the write command shortly after the fact is recorded.
+        _ if successor.is_some_and(is_writer) && read(writer).is_none() => return None,
+        BackingStore::Container | BackingStore::EmptyDir(_) => FileOutcome::Lost,
+        BackingStore::HostPath(_) => stranded_on(&writer.spec.node_name),
+        BackingStore::Server(server) => stranded_on(server),
+        BackingStore::Claim(claim) => {
+            match claim_data_location(cx, id, claim, &writer.spec.node_name) {
+                Some(location) => stranded_on(&location),
+                None => FileOutcome::Lost,
+            }
+        }
+    };
+    let text = found.map(|text| excerpt(text)).or_else(|| step.map(|step| excerpt(&step.text.0)));
+    Some(WrittenFile { writer, successor, store, path, text, outcome })
 }
 
-/// The volume or the node that holds what was written through a claim; none if that was deleted.
-fn place_of_claim(scene: &Scene<'_>, id: FactId, claim: &ObjectKey, node: &Str) -> Option<Str> {
+/// The volume or node that holds a claim's data, or `None` if the data was deleted.
+fn claim_data_location(
+    cx: &ViewContext<'_>,
+    id: FactId,
+    claim: &ObjectKey,
+    node: &Str,
+) -> Option<Str> {
     let Object::PersistentVolumeClaim(claim) =
-        object_at(scene, id, Kind::PersistentVolumeClaim, claim)?
+        object_at(cx, id, Kind::PersistentVolumeClaim, claim)?
     else {
         return None;
     };
     let key = ObjectKey::new("", claim.spec.volume_name.clone());
-    let now = scene.seen.model.get(Kind::PersistentVolume, &key);
+    let now = cx.seen.model.get(Kind::PersistentVolume, &key);
     let last = || {
-        scene
-            .seen
+        cx.seen
             .facts
             .newest(Kind::PersistentVolume, &key)
-            .and_then(|id| object_at(scene, id, Kind::PersistentVolume, &key))
+            .and_then(|id| object_at(cx, id, Kind::PersistentVolume, &key))
     };
     let Object::PersistentVolume(volume) = now.or_else(last)? else { return None };
-    // Deleting the object of a retained volume leaves its disk alone.
+    // Deleting a PersistentVolume with the `Retain` policy keeps its disk.
     let exists = now.is_some() || volume.spec.persistent_volume_reclaim_policy == "Retain";
     exists.then(|| {
         if matches!(volume.medium(), StorageMedium::Machine(_)) { node.clone() } else { key.name }
     })
 }
 
-/// What the headline says of files that are lost or out of reach.
-pub(super) fn concern(scene: &Scene<'_>, writes: &[Write<'_>]) -> Option<Said> {
-    let gone: Vec<&Write<'_>> = writes.iter().filter(|own| own.fate == Fate::Gone).collect();
-    let first =
-        gone.first().copied().or_else(|| writes.iter().find(|own| own.fate != Fate::Kept))?;
-    let name = workload(scene, first.writer).unwrap_or_else(|| short_name(first.writer));
-    let paths: OrderedSet<String> = gone.iter().map(|own| excerpt(own.path)).collect();
+/// Builds the headline for files that are lost or unreachable.
+pub(super) fn describe_lost_files(
+    cx: &ViewContext<'_>,
+    writes: &[WrittenFile<'_>],
+) -> Option<HeadlineText> {
+    let lost: Vec<&WrittenFile<'_>> =
+        writes.iter().filter(|file| file.outcome == FileOutcome::Lost).collect();
+    let first = lost
+        .first()
+        .copied()
+        .or_else(|| writes.iter().find(|file| file.outcome != FileOutcome::Readable))?;
+    let name = workload_name(cx, first.writer).unwrap_or_else(|| short_name(first.writer));
+    let paths: OrderedSet<String> = lost.iter().map(|file| excerpt(file.path)).collect();
     let paths: Vec<String> = paths.into_iter().take(2).collect();
-    let (says, more, path, place) = match &first.fate {
-        Fate::Left(place) => {
-            (Says::DataLeft, Says::DataLeftMore, excerpt(first.path), place.clone())
+    let (summary, detail, path, location) = match &first.outcome {
+        FileOutcome::Stranded(location) => {
+            (Says::DataLeft, Says::DataLeftMore, excerpt(first.path), location.clone())
         }
-        Fate::Gone | Fate::Kept => {
+        FileOutcome::Lost | FileOutcome::Readable => {
             (Says::DataGone, Says::DataGoneMore, paths.join(", "), String::new())
         }
     };
-    let args = [("name", name), ("path", path), ("place", place)];
-    Some((says.fill(scene.lang, &args), more.fill(scene.lang, &args)))
+    let args = [("name", name), ("path", path), ("place", location)];
+    Some((summary.fill(cx.lang, &args), detail.fill(cx.lang, &args)))
 }
 
-/// The Services that keep the orders of clients.
-fn databases<'s>(scene: &Scene<'s>) -> OrderedSet<&'s ObjectKey> {
-    scene.run.sim().world().clients().iter().filter_map(|own| own.client().through.last()).collect()
+/// The Services that store client orders.
+fn database_services<'s>(cx: &ViewContext<'s>) -> OrderedSet<&'s ObjectKey> {
+    cx.run
+        .sim()
+        .world()
+        .clients()
+        .iter()
+        .filter_map(|traffic| traffic.client().through.last())
+        .collect()
 }
 
-/// The pods that keep the orders of clients.
-pub(super) fn database_pods<'s>(scene: &Scene<'s>) -> Vec<&'s Pod> {
+/// The pods that store client orders.
+pub(super) fn database_pods<'s>(cx: &ViewContext<'s>) -> Vec<&'s Pod> {
     let pods =
-        databases(scene).into_iter().flat_map(|key| scene.seen.model.pods_of(Kind::Service, key));
+        database_services(cx).into_iter().flat_map(|key| cx.seen.model.pods_of(Kind::Service, key));
     pods.filter(|pod| !pod.metadata.is_terminating() && !pod.is_terminal()).collect()
 }
 
-/// Orders lie in more places than there are databases: some lie where no pod looks any more.
-pub(super) fn lost_orders(scene: &Scene<'_>) -> Option<Said> {
-    let places = scene.seen.disks.databases().len();
-    let name = shown(databases(scene).first()?);
-    (places > 1 && places > database_pods(scene).len()).then(|| {
+/// Reports lost orders if more locations hold orders than there are database pods.
+pub(super) fn describe_lost_orders(cx: &ViewContext<'_>) -> Option<HeadlineText> {
+    let locations = cx.seen.disks.databases().len();
+    let name = display_key(database_services(cx).first()?);
+    (locations > 1 && locations > database_pods(cx).len()).then(|| {
         (
-            Says::OrdersGone.text(scene.lang).to_owned(),
-            Says::OrdersGoneMore.fill(scene.lang, &[("name", name)]),
+            Says::OrdersGone.text(cx.lang).to_owned(),
+            Says::OrdersGoneMore.fill(cx.lang, &[("name", name)]),
         )
     })
 }
